@@ -1,18 +1,11 @@
 #include "promises.hpp"
 
-#include <algorithm>
-
 #include "core/overloaded.hpp"
 #include "work.hpp"
 
 namespace store {
 
-void Promises::broken(Guarantee guarantee, const Wrong& what) {
-  if (!what || static_cast<std::uint32_t>(guarantee) >= judged_) return;
-  const std::string name(all_promises[static_cast<std::size_t>(guarantee)].name);
-  const bool is_known = std::ranges::count(noted_, name, &sim::Finding::checker) > 0;
-  if (!is_known) noted_.push_back({name, *what});
-}
+Promises::Promises(const Options& options) : nodes_(options.nodes) {}
 
 // ---- What clients see ---------------------------------------------------------------------------
 
@@ -37,7 +30,8 @@ void Promises::on_client_crash(sim::ClientId client) {
 
 // ---- What nodes do ------------------------------------------------------------------------------
 
-void Promises::on_step(core::NodeId node, const core::Input<Protocol>& input) {
+void Promises::on_step(core::NodeId node, const core::Input<Protocol>& input,
+                       const core::Ready<Protocol>&) {
   std::visit(core::Overloaded{
                  [&](const core::Start<Protocol>& start) {
                    know_disks_ = start.disk.has_value();
@@ -99,7 +93,7 @@ std::uint64_t Promises::disks_needed(Level level) const {
 // ---- The end ------------------------------------------------------------------------------------
 
 std::optional<std::string> Promises::unserved() const {
-  if (judged_ < all_promises.size()) return {};
+  if (!is_judged(Guarantee::copies_agree)) return {};  // then a run waits for nobody
   if (!fresh_.empty()) {
     return "client " + std::to_string(fresh_.begin()->first.value) + " has no answer to its work " +
            std::to_string(fresh_.begin()->second);
@@ -122,7 +116,6 @@ void Promises::add_to(core::Digest& digest) const {
   answers_.add_to(digest);
   disks_.add_to(digest);
   for (const auto& [client, number] : fresh_) digest.add(client).add(number);
-  for (const sim::Finding& finding : noted_) digest.add(finding.checker);
 }
 
 }  // namespace store

@@ -15,12 +15,7 @@ std::string text_of(const std::string& room, Number number) {
 
 }  // namespace
 
-void Promises::broken(Guarantee guarantee, const Wrong& what) {
-  if (!what || !is_judged(guarantee)) return;
-  const std::string name(all_promises[static_cast<std::size_t>(guarantee)].name);
-  const bool is_known = std::ranges::count(noted_, name, &sim::Finding::checker) > 0;
-  if (!is_known) noted_.push_back({name, *what});
-}
+Promises::Promises(const Options& options) : kept_messages_(options.kept_messages) {}
 
 // ---- What people ask for ------------------------------------------------------------------------
 
@@ -211,7 +206,6 @@ void Promises::add_to(core::Digest& digest) const {
   }
   for (const auto& [client, text] : fresh_) digest.add(client).add(text);
   for (const core::SessionId session : slow_) digest.add(session);
-  for (const sim::Finding& finding : noted_) digest.add(finding.checker);
 }
 
 }  // namespace chat

@@ -14,7 +14,7 @@
 
 #include "client.hpp"
 #include "core/digest.hpp"
-#include "sim/system.hpp"
+#include "sim/promises.hpp"
 
 namespace chat {
 
@@ -41,27 +41,23 @@ inline constexpr std::array<sim::Promise, 6> all_promises = {{
      "Soon after faults have ended the list of people is right, in every room, on every server."},
 }};
 
-/// It goes on after a broken promise, so that a run tells which of them are kept.
-class Promises {
+struct Options;
+
+class Promises final : public sim::Promises<Protocol, ClientProtocol, Guarantee, all_promises> {
  public:
-  explicit Promises(std::uint32_t kept_messages) : kept_messages_(kept_messages) {}
+  explicit Promises(const Options& options);
 
-  /// Only the first `count` are judged from now on, in this whole process.
-  static void judge(std::uint32_t count) { judged_ = count; }
-
-  // As the simulator tells it: see sim::Observer.
-  void on_submit(sim::ClientId client, const ClientProtocol::Work& work);
-  void on_outcome(sim::ClientId client, const Heard& heard);
-  void on_client_crash(sim::ClientId client);
+  void on_submit(sim::ClientId client, const ClientProtocol::Work& work) override;
+  void on_outcome(sim::ClientId client, const Heard& heard) override;
+  void on_client_crash(sim::ClientId client) override;
   void on_step(core::NodeId node, const core::Input<Protocol>& input,
-               const core::Ready<Protocol>& ready);
-  void on_ready(core::NodeId node, const core::Ready<Protocol>& ready);
-  void on_overdue();
+               const core::Ready<Protocol>& ready) override;
+  void on_ready(core::NodeId node, const core::Ready<Protocol>& ready) override;
+  void on_overdue() override;
 
-  std::span<const sim::Finding> noted() const { return noted_; }
-  std::optional<std::string> unserved() const;
-  std::vector<sim::Tally> tallies() const;
-  void add_to(core::Digest& digest) const;
+  std::optional<std::string> unserved() const override;
+  std::vector<sim::Tally> tallies() const override;
+  void add_to(core::Digest& digest) const override;
 
  private:
   /// A sentence about what is wrong; empty when nothing is.
@@ -80,17 +76,11 @@ class Promises {
     std::string text;
   };
 
-  static bool is_judged(Guarantee guarantee) {
-    return static_cast<std::uint32_t>(guarantee) < judged_;
-  }
-  void broken(Guarantee guarantee, const Wrong& what);
   void on_joined(sim::ClientId client, const Joined& joined);
   void on_message(sim::ClientId client, const Message& message);
   void see(const std::string& room, Number number, const std::string& id, const std::string& text);
   Wrong unheard() const;
   Wrong wrong_people() const;
-
-  static inline std::uint32_t judged_ = all_promises.size();
 
   std::uint64_t kept_messages_;
   std::map<sim::ClientId, std::map<std::string, View>> views_;
@@ -102,7 +92,6 @@ class Promises {
   std::set<std::pair<sim::ClientId, std::string>> fresh_;          // to be said
   std::map<core::NodeId, std::size_t> pushes_;                     // seen of this turn
   std::set<core::SessionId> slow_;
-  std::vector<sim::Finding> noted_;  // of each promise the first
 
   std::uint64_t paused_ = 0;
   std::uint64_t came_back_ = 0;
@@ -110,45 +99,7 @@ class Promises {
   std::uint64_t snapshots_ = 0;
 };
 
-/// The same to the simulator, whatever the core is.
 template <class C>
-class Checker final : public sim::Watcher<C, Client> {
- public:
-  using Cores = typename sim::Watcher<C, Client>::Cores;
-  using Now = core::Now;
-
-  template <class Options>
-  explicit Checker(const Options& options) : promises_(options.kept_messages) {}
-
-  void on_submit(core::Instant, sim::ClientId client, const ClientProtocol::Work& work) override {
-    promises_.on_submit(client, work);
-  }
-  void on_outcome(core::Instant, sim::ClientId client, const Heard& heard) override {
-    promises_.on_outcome(client, heard);
-  }
-  void on_client_crash(core::Instant, sim::ClientId client) override {
-    promises_.on_client_crash(client);
-  }
-  void on_step(core::Instant, core::NodeId node, const Now&, const core::Input<Protocol>& input,
-               const core::Ready<Protocol>& ready, Cores) override {
-    promises_.on_step(node, input, ready);
-  }
-  void on_ready(core::Instant, core::NodeId node, const core::Ready<Protocol>& ready,
-                Cores) override {
-    promises_.on_ready(node, ready);
-  }
-  void on_overdue(core::Instant) override { promises_.on_overdue(); }
-  std::span<const sim::Finding> noted() const override { return promises_.noted(); }
-  std::optional<std::string> unserved() const override { return promises_.unserved(); }
-  std::uint64_t digest() const override {
-    core::Digest digest;
-    promises_.add_to(digest);
-    return digest.value();
-  }
-  std::vector<sim::Tally> tallies() const override { return promises_.tallies(); }
-
- private:
-  Promises promises_;
-};
+using Checker = sim::FromOutside<C, Client, Promises>;
 
 }  // namespace chat

@@ -31,13 +31,9 @@ Index place_of(const Step& step, const Entry& entry) {
 
 }  // namespace
 
-void AnswerLaws::broken(const char* law, std::string what) {
-  if (!found_) found_ = sim::Finding{law, std::move(what)};
-}
-
 /// After a finding the two have parted, and whatever follows would only be its consequence.
 void AnswerLaws::see_step(const Step& step) {
-  if (found_) return;
+  if (found()) return;
   const Raft& raft = step.raft;
   Node& node = nodes_[raft.self()];
   if (std::holds_alternative<core::Start<Protocol>>(step.input)) {

@@ -14,7 +14,7 @@
 
 #include "raft_step.hpp"
 #include "replay.hpp"
-#include "sim/system.hpp"
+#include "sim/judge.hpp"
 
 namespace raft {
 
@@ -39,14 +39,12 @@ namespace raft {
 ///   lease-is-kept        by a lease a leader answers at once, for nine tenths of an election's
 ///                        time-out behind the beginning of a round that a majority has answered,
 ///                        until it tells another to stand
-class AnswerLaws {
+class AnswerLaws : public sim::Judge {
  public:
   explicit AnswerLaws(const Config& config) : config_(config), replay_(config) {}
 
   void see_step(const Step& step);
 
-  /// The first thing that was not as it ought to be.
-  const std::optional<sim::Finding>& found() const { return found_; }
   std::uint64_t digest() const;
 
  private:
@@ -114,7 +112,6 @@ class AnswerLaws {
     Result result;
   };
 
-  void broken(const char* law, std::string what);
   void collect(const Step& step);
   void see_committed(const Raft& raft);
   void see_input(Node& node, const Step& step);
@@ -169,7 +166,6 @@ class AnswerLaws {
   std::map<core::NodeId, Node> nodes_;
   /// The last round in what a node has taken from the leader of a term.
   std::map<std::pair<Term, core::NodeId>, std::uint64_t> taken_;
-  std::optional<sim::Finding> found_;
 
   // Of the step that is looked at.
   std::vector<Told> told_;

@@ -34,12 +34,12 @@ bool passes(Refusal reason) {
 ClientLaws::ClientLaws(const ClientConfig& config) : config_(config) {}
 
 void ClientLaws::broken(const char* law, std::string what) {
-  if (!found_) found_ = sim::Finding{law, "a client: " + std::move(what)};
+  Judge::broken(law, "a client: " + std::move(what));
 }
 
 void ClientLaws::see_step(const core::Now& now, const ClientInput& input, const ClientReady& ready,
                           const Client& client) {
-  if (found_) return;
+  if (found()) return;
   now_ = now;
   gives_up_ = false;
   due_.clear();

@@ -11,7 +11,7 @@
 
 #include "client.hpp"
 #include "core/contract.hpp"
-#include "sim/system.hpp"
+#include "sim/judge.hpp"
 
 namespace raft {
 
@@ -23,15 +23,13 @@ namespace raft {
 ///                 a change with the number that it had, or the next of an open session; a node
 ///                 that is silent or refuses again and again is given up
 ///   client-pauses after a refusal it pauses, longer after each in a row, and not for ever
-class ClientLaws {
+class ClientLaws : public sim::Judge {
  public:
   explicit ClientLaws(const ClientConfig& config);
 
   void see_step(const core::Now& now, const ClientInput& input, const ClientReady& ready,
                 const Client& client);
 
-  /// The first thing that was not as it ought to be.
-  const std::optional<sim::Finding>& found() const { return found_; }
   std::uint64_t digest() const;
 
  private:
@@ -59,7 +57,6 @@ class ClientLaws {
   void done_with(Result result);
 
   ClientConfig config_;
-  std::optional<sim::Finding> found_;
   bool connected_ = false;
   std::deque<Ask> todo_;  // the first is being asked
   core::RequestId last_request_;

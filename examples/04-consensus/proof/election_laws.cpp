@@ -36,10 +36,6 @@ std::optional<TermAndVote> term_and_vote(const std::vector<Record>& records) {
 ElectionLaws::ElectionLaws(const Config& config)
     : config_(config), timeout_(std::chrono::milliseconds(config.election_timeout_ms)) {}
 
-void ElectionLaws::broken(const char* law, std::string what) {
-  if (!found_) found_ = sim::Finding{law, std::move(what)};
-}
-
 void ElectionLaws::see_step(const Step& step) {
   const Raft& raft = step.raft;
   Node& node = nodes_[raft.self()];

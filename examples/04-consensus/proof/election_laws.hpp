@@ -8,7 +8,7 @@
 #include <string>
 
 #include "raft_step.hpp"
-#include "sim/system.hpp"
+#include "sim/judge.hpp"
 
 namespace raft {
 
@@ -23,14 +23,12 @@ namespace raft {
 ///                          when it is on disk; and who has them leads
 ///   vote-is-kept       a vote is not taken back within its term, and term and vote are written as
 ///                      soon as they change
-class ElectionLaws {
+class ElectionLaws : public sim::Judge {
  public:
   explicit ElectionLaws(const Config& config);
 
   void see_step(const Step& step);
 
-  /// The first thing that was not as it ought to be.
-  const std::optional<sim::Finding>& found() const { return found_; }
   std::uint64_t digest() const;
 
  private:
@@ -53,7 +51,6 @@ class ElectionLaws {
     OwnDisk disk;
   };
 
-  void broken(const char* law, std::string what);
   void see_written(const Step& step, const Node& node);
   void see_received(const Step& step, const core::Receive<Protocol>& received, Node& node);
   void see_due(const Step& step, Node& node);
@@ -66,7 +63,6 @@ class ElectionLaws {
 
   Config config_;
   core::Duration timeout_;
-  std::optional<sim::Finding> found_;
   std::map<core::NodeId, Node> nodes_;
 };
 

@@ -38,11 +38,11 @@ Peers others(const Members& members, core::NodeId self) {
 MemberLaws::MemberLaws(const Config& config) : config_(config) {}
 
 void MemberLaws::broken(const char* law, const Step& step, const std::string& what) {
-  if (!found_) found_ = sim::Finding{law, name_of(step.raft.self()) + " " + what};
+  Judge::broken(law, name_of(step.raft.self()) + " " + what);
 }
 
 void MemberLaws::see_step(const Step& step) {
-  if (found_) return;
+  if (found()) return;
   const core::NodeId id = step.raft.self();
   Node& node = nodes_[id];
   const auto* start = std::get_if<core::Start<Protocol>>(&step.input);

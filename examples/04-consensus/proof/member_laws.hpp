@@ -12,7 +12,7 @@
 
 #include "core/digest.hpp"
 #include "raft_step.hpp"
-#include "sim/system.hpp"
+#include "sim/judge.hpp"
 
 namespace raft {
 
@@ -32,14 +32,12 @@ namespace raft {
 ///   lead-moves-as-asked a leader that is asked to go takes no change meanwhile, tells the one that
 ///                       is named, once, as soon as it has the whole log; that one stands at once;
 ///                       and who asked is told what came of it when it has
-class MemberLaws {
+class MemberLaws : public sim::Judge {
  public:
   explicit MemberLaws(const Config& config);
 
   void see_step(const Step& step);
 
-  /// The first thing that was not as it ought to be.
-  const std::optional<sim::Finding>& found() const { return found_; }
   std::uint64_t digest() const;
 
  private:
@@ -120,7 +118,6 @@ class MemberLaws {
   void see_move(const Step& step, Node& node);
 
   Config config_;
-  std::optional<sim::Finding> found_;
   std::map<core::NodeId, Node> nodes_;
 };
 

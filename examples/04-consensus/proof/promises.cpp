@@ -19,6 +19,8 @@ std::optional<Term> sent_in(const Message& message) {
 
 }  // namespace
 
+Promises::Promises(const Options& options) : nodes_(options.nodes) {}
+
 // ---- Who leads ----------------------------------------------------------------------------------
 
 /// Only a leader sends AppendEntries, and it names its term.
@@ -29,9 +31,9 @@ void Promises::on_ready(core::NodeId node, const core::Ready<Protocol>& ready) {
     if (append == nullptr) continue;
     const core::NodeId leader = leaders_.try_emplace(append->term, node).first->second;
     if (leader == node) continue;
-    broken(Guarantee::one_leader, "node " + std::to_string(leader.value) + " and node " +
-                                      std::to_string(node.value) + " both lead in term " +
-                                      std::to_string(append->term.value));
+    blame(Guarantee::one_leader, "node " + std::to_string(leader.value) + " and node " +
+                                     std::to_string(node.value) + " both lead in term " +
+                                     std::to_string(append->term.value));
   }
 }
 
@@ -39,14 +41,15 @@ void Promises::on_ready(core::NodeId node, const core::Ready<Protocol>& ready) {
 void Promises::see_term(core::NodeId node, Term term) {
   Term& known = terms_[node];
   if (term < known) {
-    broken(Guarantee::survives_restart,
-           "node " + std::to_string(node.value) + " was in term " + std::to_string(known.value) +
-               ", came back, and says that it is in term " + std::to_string(term.value));
+    blame(Guarantee::survives_restart,
+          "node " + std::to_string(node.value) + " was in term " + std::to_string(known.value) +
+              ", came back, and says that it is in term " + std::to_string(term.value));
   }
   known = std::max(known, term);
 }
 
-void Promises::on_step(core::NodeId node, const core::Input<Protocol>& input) {
+void Promises::on_step(core::NodeId node, const core::Input<Protocol>& input,
+                       const core::Ready<Protocol>&) {
   const bool starts = std::holds_alternative<core::Start<Protocol>>(input);
   if (starts && !started_.insert(node).second) has_restarted_ = true;
   const auto* received = std::get_if<core::Receive<Protocol>>(&input);
@@ -55,7 +58,7 @@ void Promises::on_step(core::NodeId node, const core::Input<Protocol>& input) {
   if (append != nullptr) hearing_[append->term].insert({node, received->from});
 }
 
-void Promises::on_heal() { hearing_.clear(); }
+void Promises::on_heal(std::span<const core::NodeId>) { hearing_.clear(); }
 
 bool Promises::is_led() const {
   return !hearing_.empty() && hearing_.rbegin()->second.size() > nodes_ / 2;
@@ -100,11 +103,8 @@ void Promises::on_client_crash(sim::ClientId client) {
 // ---- The verdict --------------------------------------------------------------------------------
 
 /// What goes wrong after a restart is told of as the promise about those.
-void Promises::broken(Guarantee guarantee, std::string what) {
-  if (has_restarted_) guarantee = Guarantee::survives_restart;
-  const std::string name(all_promises.at(static_cast<std::size_t>(guarantee)).name);
-  const bool is_known = std::ranges::count(noted_, name, &sim::Finding::checker) > 0;
-  if (is_judged(guarantee) && !is_known) noted_.push_back({name, std::move(what)});
+void Promises::blame(Guarantee guarantee, std::string what) {
+  broken(has_restarted_ ? Guarantee::survives_restart : guarantee, std::move(what));
 }
 
 std::optional<std::string> Promises::unserved() const {
@@ -116,13 +116,13 @@ std::optional<std::string> Promises::unserved() const {
 
 void Promises::on_overdue() {
   const Guarantee what = is_led() ? Guarantee::changes_made : Guarantee::leader_again;
-  broken(what, "long after the faults have ended " + unserved().value_or("all is well"));
+  blame(what, "long after the faults have ended " + unserved().value_or("all is well"));
   at_end();
 }
 
 void Promises::at_end() {
   if (!is_judged(Guarantee::linearizable)) return;
-  if (auto wrong = history_.what_is_wrong()) broken(Guarantee::linearizable, std::move(*wrong));
+  if (auto wrong = history_.what_is_wrong()) blame(Guarantee::linearizable, std::move(*wrong));
 }
 
 std::vector<sim::Tally> Promises::tallies() const { return {{"leaders", leaders_.size()}}; }

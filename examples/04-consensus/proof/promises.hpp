@@ -16,7 +16,7 @@
 #include "client.hpp"
 #include "core/digest.hpp"
 #include "kv_history.hpp"
-#include "sim/system.hpp"
+#include "sim/promises.hpp"
 
 namespace raft {
 
@@ -39,42 +39,34 @@ inline constexpr std::array<sim::Promise, 5> all_promises = {{
      "All of that holds, too, when nodes crash; and who comes back stands by what it has said."},
 }};
 
-/// It goes on after a broken promise, so that a run tells which of them are kept.
-class Promises {
+struct Options;
+
+class Promises final : public sim::Promises<Protocol, ClientProtocol, Guarantee, all_promises> {
  public:
-  explicit Promises(std::uint32_t nodes) : nodes_(nodes) {}
+  explicit Promises(const Options& options);
 
-  /// Only the first `count` are judged from now on, in this whole process.
-  static void judge(std::uint32_t count) { judged_ = count; }
-  static std::uint32_t judged() { return judged_; }
-
-  // As the simulator tells it: see sim::Observer.
-  void on_submit(sim::ClientId client, const Ask& ask);
-  void on_call(core::Instant at, sim::ClientId client, const core::Call<ClientProtocol>& call);
+  void on_submit(sim::ClientId client, const Ask& ask) override;
+  void on_call(core::Instant at, sim::ClientId client,
+               const core::Call<ClientProtocol>& call) override;
   void on_answer(core::Instant at, sim::ClientId client,
-                 const core::Answer<ClientProtocol>& answer);
-  void on_outcome(sim::ClientId client, const Learned& learned);
-  void on_client_crash(sim::ClientId client);
-  void on_step(core::NodeId node, const core::Input<Protocol>& input);
-  void on_ready(core::NodeId node, const core::Ready<Protocol>& ready);
-  void on_heal();
-  void on_overdue();
-  void at_end();
+                 const core::Answer<ClientProtocol>& answer) override;
+  void on_outcome(sim::ClientId client, const Learned& learned) override;
+  void on_client_crash(sim::ClientId client) override;
+  void on_step(core::NodeId node, const core::Input<Protocol>& input,
+               const core::Ready<Protocol>& ready) override;
+  void on_ready(core::NodeId node, const core::Ready<Protocol>& ready) override;
+  void on_heal(std::span<const core::NodeId> healed) override;
+  void on_overdue() override;
+  void at_end() override;
 
-  std::span<const sim::Finding> noted() const { return noted_; }
-  std::optional<std::string> unserved() const;
-  std::vector<sim::Tally> tallies() const;
-  void add_to(core::Digest& digest) const;
+  std::optional<std::string> unserved() const override;
+  std::vector<sim::Tally> tallies() const override;
+  void add_to(core::Digest& digest) const override;
 
  private:
-  static bool is_judged(Guarantee guarantee) {
-    return static_cast<std::uint32_t>(guarantee) < judged_;
-  }
-  void broken(Guarantee guarantee, std::string what);
+  void blame(Guarantee guarantee, std::string what);
   void see_term(core::NodeId node, Term term);
   bool is_led() const;
-
-  static inline std::uint32_t judged_ = all_promises.size();
 
   std::uint64_t nodes_;
   std::set<core::NodeId> started_;
@@ -85,62 +77,10 @@ class Promises {
   kv::History history_;                             // what clients saw
   std::map<std::pair<sim::ClientId, core::RequestId>, std::size_t> calls_;  // in it
   std::set<std::pair<sim::ClientId, std::uint64_t>>
-      fresh_;                        // work of the liveness phase to be done
-  std::vector<sim::Finding> noted_;  // of each promise the first
+      fresh_;  // work of the liveness phase to be done
 };
 
-/// The same to the simulator, whatever the core is.
 template <class C>
-class Checker final : public sim::Watcher<C, Client> {
- public:
-  using Cores = typename sim::Watcher<C, Client>::Cores;
-  using Now = core::Now;
-
-  template <class Options>
-  explicit Checker(const Options& options) : promises_(options.nodes) {}
-
-  void on_submit(core::Instant, sim::ClientId client, const Ask& ask) override {
-    promises_.on_submit(client, ask);
-  }
-  void on_call(core::Instant at, sim::ClientId client,
-               const core::Call<ClientProtocol>& call) override {
-    promises_.on_call(at, client, call);
-  }
-  void on_answer(core::Instant at, sim::ClientId client,
-                 const core::Answer<ClientProtocol>& answer) override {
-    promises_.on_answer(at, client, answer);
-  }
-  void on_outcome(core::Instant, sim::ClientId client, const Learned& learned) override {
-    promises_.on_outcome(client, learned);
-  }
-  void on_client_crash(core::Instant, sim::ClientId client) override {
-    promises_.on_client_crash(client);
-  }
-  void on_step(core::Instant, core::NodeId node, const Now&, const core::Input<Protocol>& input,
-               const core::Ready<Protocol>&, Cores) override {
-    promises_.on_step(node, input);
-  }
-  void on_ready(core::Instant, core::NodeId node, const core::Ready<Protocol>& ready,
-                Cores) override {
-    promises_.on_ready(node, ready);
-  }
-  void on_heal(core::Instant, std::span<const core::NodeId>) override { promises_.on_heal(); }
-  void on_overdue(core::Instant) override { promises_.on_overdue(); }
-  std::span<const sim::Finding> noted() const override { return promises_.noted(); }
-  std::optional<std::string> unserved() const override { return promises_.unserved(); }
-  std::uint64_t digest() const override {
-    core::Digest digest;
-    promises_.add_to(digest);
-    return digest.value();
-  }
-  std::vector<sim::Tally> tallies() const override { return promises_.tallies(); }
-  std::optional<sim::Finding> at_end(core::Instant, Cores) override {
-    promises_.at_end();
-    return {};
-  }
-
- private:
-  Promises promises_;
-};
+using Checker = sim::FromOutside<C, Client, Promises>;
 
 }  // namespace raft

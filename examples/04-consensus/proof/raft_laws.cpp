@@ -44,11 +44,6 @@ Laws::Laws(const Options& options)
       changes_(System::config(options, {})),
       client_config_(System::client_config(options)) {}
 
-/// The first is reported: what follows may only be its consequence.
-void Laws::broken(const std::string& law, std::string what) {
-  if (!found_) found_ = sim::Finding{law, std::move(what)};
-}
-
 // ---- What nodes take ----------------------------------------------------------------------------
 
 void Laws::on_step(core::Instant, core::NodeId id, const core::Now& now, const Input& input,
@@ -212,7 +207,7 @@ std::optional<sim::Finding> Laws::after_step(core::Instant, core::NodeId id, Cor
   node.role = raft.role();
   node.commit_index = raft.commit_index();
   node.members = raft.members();
-  return found_;
+  return found();
 }
 
 /// With another disk it is another node, and owes nothing that the one before has said.
@@ -459,7 +454,7 @@ void Laws::on_client_step(core::Instant, sim::ClientId client, const core::Now& 
                           const ClientInput& input, const ClientReady& ready, const Client& core) {
   ClientLaws& laws = clients_.try_emplace(client, client_config_).first->second;
   laws.see_step(now, input, ready, core);
-  if (!found_) found_ = laws.found();
+  Judge::take(laws);
 }
 
 void Laws::on_client_crash(core::Instant, sim::ClientId client) {
@@ -485,7 +480,7 @@ std::vector<sim::Tally> Laws::tallies() const {
 
 std::optional<sim::Finding> Laws::at_end(core::Instant, Cores) {
   if (const auto wrong = history_.what_is_wrong()) broken("linearizable", *wrong);
-  return found_;
+  return found();
 }
 
 std::uint64_t Laws::digest() const {

@@ -21,6 +21,7 @@
 #include "raft.hpp"
 #include "replication_laws.hpp"
 #include "reply_laws.hpp"
+#include "sim/judge.hpp"
 #include "sim/system.hpp"
 #include "snapshot_laws.hpp"
 
@@ -53,7 +54,7 @@ struct Options;
 ///                         that does one thing at a time; a refused change was not made
 /// and those of single nodes: election_laws.hpp, reply_laws.hpp, replication_laws.hpp,
 /// answer_laws.hpp, snapshot_laws.hpp, member_laws.hpp; of clients: client_laws.hpp.
-class Laws : public sim::Watcher<Raft, Client> {
+class Laws : public sim::Watcher<Raft, Client>, private sim::Judge {
  public:
   explicit Laws(const Options& options);
 
@@ -111,7 +112,6 @@ class Laws : public sim::Watcher<Raft, Client> {
   static Term term_at(const Node& node, Index index);
   static std::pair<Term, Index> end_of(const Node& node);
 
-  void broken(const std::string& law, std::string what);
   void see_step(const Step& step);
   void see_written(core::NodeId id, Node& node, const LogFrom& record);
   void see_said(core::NodeId id, Node& node, const core::Send<Protocol>& sent);
@@ -146,7 +146,6 @@ class Laws : public sim::Watcher<Raft, Client> {
   MemberLaws changes_;
   ClientConfig client_config_;
   std::map<sim::ClientId, ClientLaws> clients_;  // those that run
-  std::optional<sim::Finding> found_;            // the first law that was broken
 
   std::map<core::NodeId, Node> nodes_;
   std::vector<std::pair<core::NodeId, Node>> lost_;  // as they were when their disks were lost

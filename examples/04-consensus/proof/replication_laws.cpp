@@ -11,10 +11,6 @@ namespace raft {
 
 ReplicationLaws::ReplicationLaws(const Config& config) : config_(config) {}
 
-void ReplicationLaws::broken(const char* law, std::string what) {
-  if (!found_) found_ = sim::Finding{law, std::move(what)};
-}
-
 void ReplicationLaws::see_step(const Step& step) {
   const Raft& raft = step.raft;
   Node& node = nodes_[raft.self()];

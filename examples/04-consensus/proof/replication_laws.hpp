@@ -9,7 +9,7 @@
 #include <string>
 
 #include "raft_step.hpp"
-#include "sim/system.hpp"
+#include "sim/judge.hpp"
 
 namespace raft {
 
@@ -24,14 +24,12 @@ namespace raft {
 ///                      time-outs, and not before
 ///   commits-in-time    a leader forgets nothing of what others have confirmed, and commits what a
 ///                      majority has, as soon as its own disk has all of its log
-class ReplicationLaws {
+class ReplicationLaws : public sim::Judge {
  public:
   explicit ReplicationLaws(const Config& config);
 
   void see_step(const Step& step);
 
-  /// The first thing that was not as it ought to be.
-  const std::optional<sim::Finding>& found() const { return found_; }
   std::uint64_t digest() const;
 
  private:
@@ -58,7 +56,6 @@ class ReplicationLaws {
     std::map<core::NodeId, Peer> peers;
   };
 
-  void broken(const char* law, std::string what);
   void see_disk(const Step& step, Node& node);
   void begin(const Step& step, Node& node) const;
   static void begin_anew(const Step& step, core::NodeId from, Node& node);
@@ -74,7 +71,6 @@ class ReplicationLaws {
   void see_committed(const Raft& raft, const Node& node);
 
   Config config_;
-  std::optional<sim::Finding> found_;
   std::map<core::NodeId, Node> nodes_;
 };
 

@@ -41,10 +41,6 @@ bool agrees(const Raft& raft, const std::optional<Founders>& founders) {
 
 ReplyLaws::ReplyLaws(const Config& config) : config_(config) {}
 
-void ReplyLaws::broken(const char* law, std::string what) {
-  if (!found_) found_ = sim::Finding{law, std::move(what)};
-}
-
 void ReplyLaws::see_step(const Step& step) {
   const Raft& raft = step.raft;
   Node& node = nodes_[raft.self()];

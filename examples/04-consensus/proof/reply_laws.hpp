@@ -9,7 +9,7 @@
 #include <string>
 
 #include "raft_step.hpp"
-#include "sim/system.hpp"
+#include "sim/judge.hpp"
 
 namespace raft {
 
@@ -19,14 +19,12 @@ namespace raft {
 ///                          Figure 2 gives, from what the node is and has; once, as soon as the
 ///                          disk has what it rests on, and in the order of the questions
 ///   enters-later-terms     whoever hears of a later term is in it, as a follower
-class ReplyLaws {
+class ReplyLaws : public sim::Judge {
  public:
   explicit ReplyLaws(const Config& config);
 
   void see_step(const Step& step);
 
-  /// The first thing that was not as it ought to be.
-  const std::optional<sim::Finding>& found() const { return found_; }
   std::uint64_t digest() const;
 
  private:
@@ -50,7 +48,6 @@ class ReplyLaws {
     std::deque<Owed> owed;
   };
 
-  void broken(const char* law, std::string what);
   void see_received(const Step& step, Node& node, const core::Receive<Protocol>& received);
   std::optional<Message> answer_to(const Step& step, const Node& node, core::NodeId from,
                                    const RequestVote& request) const;
@@ -61,7 +58,6 @@ class ReplyLaws {
   bool hears_a_leader(const Step& step, const Node& node) const;
 
   Config config_;
-  std::optional<sim::Finding> found_;
   std::map<core::NodeId, Node> nodes_;
 };
 

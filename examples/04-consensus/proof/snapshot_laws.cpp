@@ -26,12 +26,8 @@ bool is_equal(const core::Write<Protocol>& one, const core::Write<Protocol>& oth
 
 SnapshotLaws::SnapshotLaws(const Config& config) : config_(config) {}
 
-void SnapshotLaws::broken(const char* law, std::string what) {
-  if (!found_) found_ = sim::Finding{law, std::move(what)};
-}
-
 void SnapshotLaws::see_step(const Step& step) {
-  if (found_) return;
+  if (found()) return;
   Node& node = nodes_[step.raft.self()];
   const auto* start = std::get_if<core::Start<Protocol>>(&step.input);
   const auto* room = std::get_if<core::Room>(&step.input);

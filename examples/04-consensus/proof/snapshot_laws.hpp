@@ -13,7 +13,7 @@
 
 #include "node_log.hpp"
 #include "raft_step.hpp"
-#include "sim/system.hpp"
+#include "sim/judge.hpp"
 
 namespace raft {
 
@@ -38,14 +38,12 @@ namespace raft {
 ///   snapshot-taken          a follower answers each piece by what it has, writes those that go on
 ///                           where it is, and when the last is durable it is in that state, keeps
 ///                           of its log what goes on from there, and says so
-class SnapshotLaws {
+class SnapshotLaws : public sim::Judge {
  public:
   explicit SnapshotLaws(const Config& config);
 
   void see_step(const Step& step);
 
-  /// The first thing that was not as it ought to be.
-  const std::optional<sim::Finding>& found() const { return found_; }
   std::uint64_t digest() const;
 
  private:
@@ -115,7 +113,6 @@ class SnapshotLaws {
 
   using Writes = std::vector<core::Write<Protocol>>;
 
-  void broken(const char* law, std::string what);
   std::size_t piece_at(const Parts& parts, std::size_t begin) const;
   static Parts state_of(const Raft& raft, const Node& node);
 
@@ -155,7 +152,6 @@ class SnapshotLaws {
                                  Term term);
 
   Config config_;
-  std::optional<sim::Finding> found_;
   std::map<core::NodeId, Node> nodes_;
 };
 

@@ -1,4 +1,5 @@
 lab_library(page SOURCES files.cpp USES core net)
+lab_embed(page frame.css parts.hpp page::frame_css)
 lab_embed(page parts.css parts.hpp page::parts_css)
 foreach(part IN ITEMS bar copies events links node part picture table)
   lab_embed(page ${part}.js parts.hpp page::${part}_js)

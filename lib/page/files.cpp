@@ -25,9 +25,10 @@ struct Part {
 };
 
 constexpr Part parts[] = {
-    {"bar.js", bar_js},       {"copies.js", copies_js},   {"events.js", events_js},
-    {"links.js", links_js},   {"node.js", node_js},       {"part.js", part_js},
-    {"parts.css", parts_css}, {"picture.js", picture_js}, {"table.js", table_js},
+    {"bar.js", bar_js},       {"copies.js", copies_js}, {"events.js", events_js},
+    {"frame.css", frame_css}, {"links.js", links_js},   {"node.js", node_js},
+    {"part.js", part_js},     {"parts.css", parts_css}, {"picture.js", picture_js},
+    {"table.js", table_js},
 };
 
 }  // namespace

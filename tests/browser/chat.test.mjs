@@ -1,12 +1,10 @@
 // The page in which people talk, with real nodes behind it: a broker and two servers.
 import assert from 'node:assert/strict';
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { createServer } from 'node:net';
 import { after, before, test } from 'node:test';
 
 import { inaccessible, openAt, shot, tabTo, trouble, wider } from './book.mjs';
 import { openFirefox } from './firefox.mjs';
+import { threeNodes } from './nodes.mjs';
 
 const HOSTILE = [
   '<b>bold</b> <img src=x onerror="document.title=1">',
@@ -16,41 +14,12 @@ const HOSTILE = [
 ];
 const [BROKER, ONE, TWO] = [0, 1, 2];
 
-let ports;
+const { start, stop, startAll, stopAll, originOf } = await threeNodes(process.env.CHAT, `${process.env.DATA}/chat`);
 let browser;
-const nodes = [];
-
-/** Below those that the system hands out by itself. */
-async function freePort() {
-  const port = 10000 + Math.floor(Math.random() * 22000);
-  const probe = createServer();
-  const isFree = await new Promise((resolve) => {
-    probe.once('error', () => resolve(false)).listen(port, '127.0.0.1', () => resolve(true));
-  });
-  probe.close();
-  return isFree ? port : freePort();
-}
-
-async function start(node) {
-  const peers = ports.slice(3).map((port, place) => `${place + 1}=127.0.0.1:${port}`);
-  const flags = ['--id', node + 1, '--port', ports[node], '--peers', peers.join()];
-  const data = node === BROKER ? ['--data-dir', process.env.CHAT_DATA] : [];
-  const started = spawn(process.env.CHAT, [...flags, ...data].map(String), { stdio: ['ignore', 'ignore', 'pipe'] });
-  nodes[node] = started;
-  await new Promise((resolve, reject) => {
-    started.stderr.setEncoding('utf8').on('data', (said) => said.includes('listening on') && resolve());
-    started.once('exit', () => reject(new Error(`node ${node + 1} ended`)));
-  });
-}
-
-async function stop(node) {
-  nodes[node].kill('SIGKILL');
-  await once(nodes[node], 'exit');
-}
 
 /** Somebody who has come in, at the page of that server. */
 async function comeIn(name, server, options = {}) {
-  const page = await browser.page({ at: `http://127.0.0.1:${ports[server]}`, ...options });
+  const page = await browser.page({ at: originOf(server), ...options });
   await page.goto('/');
   await page.getByLabel('Your name').fill(name);
   await page.getByRole('button', { name: 'Come in' }).click();
@@ -80,10 +49,8 @@ const hasOnly = (page, ...wanted) =>
   );
 
 before(async () => {
-  ports = [];
-  for (let i = 0; i < 6; ++i) ports.push(await freePort());
-  for (const node of [BROKER, ONE, TWO]) await start(node);
-  browser = await openAt(`http://127.0.0.1:${ports[ONE]}`, () => Promise.all([BROKER, ONE, TWO].map(stop)));
+  await startAll();
+  browser = await openAt(originOf(ONE), stopAll);
 });
 after(async () => {
   await browser.close();
@@ -126,7 +93,7 @@ test('who loses the server comes back to the same list, and nothing is there twi
 
 test('Chromium and Firefox talk, lose their server, and come back to the same list', async () => {
   const ann = await comeIn('Ann', ONE);
-  const bob = await openFirefox(`http://127.0.0.1:${ports[ONE]}`);
+  const bob = await openFirefox(originOf(ONE));
   const list = (selector) => [...document.querySelectorAll(selector)].map((item) => item.textContent);
   const saysStatus = (words) => document.getElementById('status').textContent.startsWith(words);
   const hasAll = ([selector, count]) =>

@@ -166,7 +166,7 @@ paths:
         in: path
         required: true
         schema:
-          enum: [bar.js, copies.js, events.js, links.js, node.js, part.js, parts.css, picture.js, table.js]
+          enum: [bar.js, copies.js, events.js, frame.css, links.js, node.js, part.js, parts.css, picture.js, table.js]
     get:
       operationId: page_part
       summary: What the live pages of all systems share

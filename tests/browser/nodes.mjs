@@ -1,0 +1,48 @@
+// Real nodes behind a live page.
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { createServer } from 'node:net';
+
+/** Below those that the system hands out by itself. */
+async function freePort() {
+  const port = 10000 + Math.floor(Math.random() * 22000);
+  const probe = createServer();
+  const isFree = await new Promise((resolve) => {
+    probe.once('error', () => resolve(false)).listen(port, '127.0.0.1', () => resolve(true));
+  });
+  probe.close();
+  return isFree ? port : freePort();
+}
+
+/** Three nodes of `program`, counted from 0 and not started yet. Their data goes below `folder`. */
+export async function threeNodes(program, folder) {
+  const free = new Set();
+  while (free.size < 6) free.add(await freePort());
+  const ports = [...free];
+  const peers = ports.slice(3).map((port, node) => `${node + 1}=127.0.0.1:${port}`);
+  const running = new Map();
+
+  async function start(node) {
+    const flags = ['--id', node + 1, '--port', ports[node], '--peers', peers.join(), '--data-dir', `${folder}/${node}`];
+    const started = spawn(program, flags.map(String), { stdio: ['ignore', 'ignore', 'pipe'] });
+    running.set(node, started);
+    started.once('exit', () => running.delete(node));
+    await new Promise((resolve, reject) => {
+      started.stderr.setEncoding('utf8').on('data', (said) => said.includes('listening on') && resolve());
+      started.once('exit', () => reject(new Error(`node ${node + 1} ended`)));
+    });
+  }
+
+  async function stop(node) {
+    running.get(node).kill('SIGKILL');
+    await once(running.get(node), 'exit');
+  }
+
+  return {
+    start,
+    stop,
+    startAll: () => Promise.all([0, 1, 2].map(start)),
+    stopAll: () => Promise.all([...running.keys()].map(stop)),
+    originOf: (node) => `http://127.0.0.1:${ports[node]}`,
+  };
+}

@@ -138,9 +138,11 @@ class Room:
     def is_news(self, told: Told) -> bool:
         if told["type"] == "joined":
             told["gone"] = max(0, told["first"] - self.last - 1) if self.log == told["log"] else 0
-            told["anew"] = self.log not in (None, told["log"])
+            told["anew"] = self.log not in (None, told["log"]) or told["last"] < self.last
             self.log, self.last, self.is_there = told["log"], told["first"] - 1, True
             for said in list(self.unsaid.values()):
+                if told["anew"]:
+                    said["seen"] = told["last"]  # there it is new
                 self.tell(said)
         elif told["type"] == "message":
             if told["number"] <= self.last:

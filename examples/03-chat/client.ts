@@ -117,7 +117,7 @@ class Room {
   }
 
   private onJoined({ log, first, last }: Told): string | undefined {
-    const isAnew = this.log !== undefined && this.log !== log;
+    const isAnew = this.log !== undefined && (this.log !== log || last < this.last);
     const gone = this.log === log ? first - this.last - 1 : 0;
     [this.log, this.last, this.isThere, this.failures] = [log, first - 1, true, 0];
     for (const said of this.unsaid.values()) {

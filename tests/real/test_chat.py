@@ -3,6 +3,7 @@
 import itertools
 import json
 import secrets
+import shutil
 import socket
 import sys
 import threading
@@ -110,6 +111,23 @@ class People(ChatTest):
         self.assertEqual([number for number, _ in bob.heard()], [1, 2])
         late = Member(self, [self.two], "Pat")
         late.wait_to_hear("before", "while it is down")
+
+    def test_start_anew_when_the_broker_comes_back_from_a_backup(self):
+        ann = Member(self, [self.one], "Ann")
+        ann.say("saved")
+        self.broker.stop()
+        shutil.copytree(self.folder / "node-1", self.folder / "backup")
+        self.broker = self.node(1)
+        ann.say("lost", "lost, too")
+        ann.wait_to_hear("lost, too")
+        self.broker.kill()
+        self.one.kill()
+        shutil.rmtree(self.folder / "node-1")
+        (self.folder / "backup").rename(self.folder / "node-1")
+        self.broker, self.one = self.node(1), self.node(2)
+        wait_for(lambda: any(told.get("anew") for told in list(ann.told)), "Ann to be told")
+        ann.say("again")
+        ann.wait_to_hear("saved", "again")
 
     def test_are_gone_when_their_server_is(self):
         ann, _ = Member(self, [self.one], "Ann"), Member(self, [self.two], "Bob")

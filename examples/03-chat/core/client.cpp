@@ -87,12 +87,12 @@ void Client::on_result(const core::Now& now, const Result& result, ClientReady& 
              result);
 }
 
-/// In another log its number means nothing, and what it still has to say is new.
+/// In another log, or a shorter one, its number means nothing, and what it still has to say is new.
 void Client::on_joined(const Joined& joined, ClientReady& ready) {
   Visit& visit = visits_[joined.room];
+  const bool is_anew = visit.log != joined.log || joined.last < visit.last;
   for (Say& say : says_) {
-    const bool is_new = visit.log != joined.log && say.room == joined.room;
-    if (is_new) say.seen = joined.last;
+    if (is_anew && say.room == joined.room) say.seen = joined.last;
   }
   visit.is_there = true;
   visit.log = joined.log;

@@ -1,6 +1,7 @@
 // How a room's messages come from the broker, and go on to each client that is in it.
 #include <algorithm>
 #include <chrono>
+#include <ranges>
 #include <utility>
 
 #include "core/overloaded.hpp"
@@ -41,12 +42,17 @@ void Sessions::on_news(const News& news, Ready& ready) {
   if (copy.history.last() < news.last) report_soon();
 }
 
+/// Each list goes to every reader, so a crowd gets them less often: a millisecond apart for each
+/// reader. A list that comes too early is dropped, and the next report asks for it again.
 void Sessions::on_presence(const Presence& presence, Ready& ready) {
   const auto found = copies_.find(presence.room);
   if (found == copies_.end() || found->second.presence == presence) return;
-  found->second.presence = presence;
-  for (auto& [session, reader] : found->second.readers) reader.knows_who_is_there = false;
-  serve(found->second, ready);
+  Copy& copy = found->second;
+  if (now_ < copy.next_presence_at) return;
+  copy.next_presence_at = now_ + std::chrono::milliseconds(copy.readers.size());
+  copy.presence = presence;
+  for (auto& [session, reader] : copy.readers) reader.knows_who_is_there = false;
+  serve(copy, ready);
 }
 
 /// What they get next is gone: they were too slow, or the room has begun anew. They come back and
@@ -66,12 +72,14 @@ void Sessions::close_those_left_behind(const Copy& copy, Ready& ready) {
 // ---- To the clients -----------------------------------------------------------------------------
 
 /// Sends each reader what it lacks, old or new, but for those that are slow. Most of them lack the
-/// same, and get it together.
-void Sessions::serve(Copy& copy, Ready& ready) {
+/// same, and get it together. If `only` one has changed, nobody else is looked at.
+void Sessions::serve(Copy& copy, Ready& ready, std::optional<core::SessionId> only) {
+  const auto from = only ? copy.readers.lower_bound(*only) : copy.readers.begin();
+  const auto to = only ? copy.readers.upper_bound(*only) : copy.readers.end();
   const Number end = copy.history.last() + 1;
   std::map<Number, std::vector<core::SessionId>> behind;  // by the message that they get next
   std::vector<core::SessionId> curious;                   // about who is there
-  for (auto& [session, reader] : copy.readers) {
+  for (auto& [session, reader] : std::ranges::subrange(from, to)) {
     if (reader.joining && can_let_in(copy, *reader.joining)) let_in(copy, session, reader, ready);
     if (reader.joining || reader.is_slow) continue;
     if (reader.next < end) behind[reader.next].push_back(session);
@@ -103,6 +111,26 @@ void Sessions::let_in(Copy& copy, core::SessionId session, Reader& reader, Ready
   const Number few = std::min<Number>(last, config_.shown_messages);
   reader.next = std::max(goes_on ? *joining.after + 1 : last + 1 - few, copy.history.first());
   answer({session, joining.request}, Joined{copy.room, copy.log, reader.next, last}, ready);
+}
+
+/// Either this server is late, or the room has no such message: its disk came back from a backup.
+/// Only the broker knows which.
+void Sessions::check_those_ahead(Copy& copy, Ready& ready) {
+  for (auto& [session, reader] : copy.readers) {
+    if (!copy.is_whole() || questions_.size() >= config_.max_waiting) return;
+    if (!reader.joining || std::exchange(reader.joining->is_checked, true)) continue;
+    ask({session, reader.joining->request}, {}, Join{copy.room, reader.name, {}, {}}, ready);
+  }
+}
+
+/// A client that is ahead of the broker, too, starts anew.
+void Sessions::on_checked(const Caller& caller, const Joined& at_broker, Ready& ready) {
+  if (!sessions_.at(caller.session).rooms.contains(at_broker.room)) return;
+  Copy& copy = copies_.at(at_broker.room);
+  std::optional<Joining>& joining = copy.readers.at(caller.session).joining;
+  if (!joining || joining->request != caller.request || joining->after <= at_broker.last) return;
+  joining->after.reset();
+  serve(copy, ready, caller.session);
 }
 
 // ---- Reports ------------------------------------------------------------------------------------

@@ -47,13 +47,14 @@ void Sessions::add_to(core::Digest& digest) const {
   }
   for (const auto& [name, copy] : copies_) {
     add(digest.add(name).add(std::uint64_t{copy.log}).add(copy.whole_at), copy.history);
-    digest.add(copy.used_at);
+    digest.add(copy.used_at).add(copy.next_presence_at);
     digest.add(fingerprint_of(copy.presence));
     for (const auto& [session, reader] : copy.readers) {
       digest.add(session).add(reader.name).add(reader.next).add(std::uint64_t{reader.is_slow});
       digest.add(std::uint64_t{reader.knows_who_is_there});
-      if (reader.joining)
-        digest.add(reader.joining->request).add(reader.joining->after.value_or(0));
+      if (!reader.joining) continue;
+      digest.add(reader.joining->request).add(reader.joining->after.value_or(0));
+      digest.add(std::uint64_t{reader.joining->is_checked});
     }
   }
   for (const auto& [number, question] : questions_) {

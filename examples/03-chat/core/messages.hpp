@@ -186,7 +186,7 @@ struct Report {
 struct Forward {
   std::uint64_t question = 0;  // names it; never used again, not even after a restart
   std::string name;            // the client's
-  Command command;             // Say or Read
+  Command command;             // Say or Read; Join only asks how far the room is
 
   friend bool operator==(const Forward&, const Forward&) = default;
 };

@@ -57,6 +57,10 @@ void Rooms::on_letter(core::NodeId server, const Letter& letter, Ready& ready) {
 void Rooms::on_forward(core::NodeId server, const Forward& forward, Ready& ready) {
   std::optional<Result> result;
   if (const Read* wanted = std::get_if<Read>(&forward.command)) result = read(*wanted);
+  if (const Join* join = std::get_if<Join>(&forward.command)) {
+    const History& history = history_of(join->room);
+    result = Joined{join->room, log_, history.first(), history.last()};
+  }
   if (const Say* say = std::get_if<Say>(&forward.command)) {
     if (is_on_its_way(*say)) return;  // who asks again is told
     result = answer_to(*say);

@@ -39,7 +39,10 @@ std::optional<core::Instant> Sessions::next_timeout() const {
 void Sessions::on_timeout(Ready& ready) {
   if (now_ < report_at_) return;
   report(ready);
-  for (auto& [room, copy] : copies_) serve(copy, ready);
+  for (auto& [room, copy] : copies_) {
+    serve(copy, ready);
+    check_those_ahead(copy, ready);
+  }
   const auto patience = std::chrono::milliseconds(config_.ask_again_ms);
   for (auto& [number, question] : questions_) {
     if (now_ < question.asked_at + patience) continue;
@@ -125,7 +128,7 @@ void Sessions::join(const Caller& caller, const Join& join, Ready& ready) {
   reader.joining = Joining{caller.request, join.log, join.after};
   reader.is_slow = session.is_slow;
   if (copy.log == 0) report_soon();
-  serve(copy, ready);
+  serve(copy, ready, caller.session);
 }
 
 void Sessions::leave(core::SessionId session, const std::string& room, Ready& ready) {
@@ -155,7 +158,7 @@ void Sessions::on_backlog(const core::Backlog& backlog, Ready& ready) {
   for (const std::string& room : found->second.rooms) {
     Copy& copy = copies_.at(room);
     copy.readers.at(backlog.session).is_slow = backlog.full;
-    serve(copy, ready);
+    serve(copy, ready, backlog.session);
   }
 }
 
@@ -171,8 +174,11 @@ void Sessions::ask(const Caller& caller, const std::string& name, const Command&
 void Sessions::on_answer(const Answer& answered, Ready& ready) {
   const auto question = questions_.find(answered.question);
   if (question == questions_.end()) return;  // it was asked twice, or its client is gone
-  answer(question->second.caller, answered.result, ready);
+  const Caller caller = question->second.caller;
   questions_.erase(question);
+  const Joined* at_broker = std::get_if<Joined>(&answered.result);
+  if (at_broker != nullptr) return on_checked(caller, *at_broker, ready);
+  answer(caller, answered.result, ready);
 }
 
 void Sessions::tell_broker(Letter letter, Ready& ready) const {

@@ -28,6 +28,7 @@ class Sessions {
     core::RequestId request;
     std::optional<Log> log;
     std::optional<Number> after;
+    bool is_checked = false;  // the broker was asked whether it has that message
   };
 
   struct Reader {
@@ -44,6 +45,7 @@ class Sessions {
     History history;
     Number whole_at = 0;  // as soon as it has this message
     Presence presence;
+    core::Instant next_presence_at;  // a newer list is taken from then on
     std::map<core::SessionId, Reader> readers;
     core::Instant used_at;  // somebody was in the room
 
@@ -101,9 +103,11 @@ class Sessions {
   void on_letter(const Letter& letter, Ready& ready);
   void on_news(const News& news, Ready& ready);
   void on_presence(const Presence& presence, Ready& ready);
-  void serve(Copy& copy, Ready& ready);
+  void serve(Copy& copy, Ready& ready, std::optional<core::SessionId> only = {});
   static bool can_let_in(const Copy& copy, const Joining& joining);
   void let_in(Copy& copy, core::SessionId session, Reader& reader, Ready& ready);
+  void check_those_ahead(Copy& copy, Ready& ready);
+  void on_checked(const Caller& caller, const Joined& at_broker, Ready& ready);
   void close_those_left_behind(const Copy& copy, Ready& ready);
   void report(Ready& ready);
   void forget_empty_rooms();

@@ -9,7 +9,8 @@ info:
     has. After a cut it connects again, to this or another server, and joins with both: then it gets what it has missed,
     and after that what is new, with nothing lost and nothing twice. It says a thing again, with the same id and seen,
     until it is told said, refused or unknown: so it is in the room once. To join a room anew on the same connection, it
-    leaves first, and waits for left.
+    leaves first, and waits for left. If joined names another log, or a last below what the client has, the room has
+    begun anew.
 
     A server closes with 1013 a connection whose next message the room keeps no more, because it read too slowly or the
     room has begun anew, and with 1001 all connections when it stops. Connect again after either. It closes with 1003

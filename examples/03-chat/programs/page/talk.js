@@ -130,7 +130,7 @@ export class Talk {
 
   #on = {
     joined: (room, { log, first, last }) => {
-      if (room.log !== undefined && room.log !== log) {
+      if (room.log !== undefined && (room.log !== log || last < room.last)) {
         room.lines.push({ note: 'The room has begun anew: what was said before is gone.' });
         for (const { ask } of room.unsaid.values()) ask.seen = last;
       } else if (room.log !== undefined && first > room.last + 1) {

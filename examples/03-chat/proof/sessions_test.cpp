@@ -1,0 +1,78 @@
+// A server in cases that the simulator's handful of honest clients never bring about.
+#include "sessions.hpp"
+
+#include <gtest/gtest.h>
+
+#include <chrono>
+
+namespace chat {
+namespace {
+
+class ChatServer : public testing::Test {
+ protected:
+  static constexpr Log log = 7;
+  static constexpr core::NodeId broker{1};
+
+  /// Member 1 is in an empty room.
+  ChatServer() {
+    core::Start<Protocol> start;
+    start.incarnation = 1;
+    step(start);
+    join(1);
+    hear(News{"alps", log, 1, 0, {}});
+  }
+
+  Ready step(const Input& input) {
+    Ready ready;
+    server_.step(now_, input, ready);
+    EXPECT_FALSE(server_.check(true));
+    return ready;
+  }
+
+  Ready hear(const Letter& letter) { return step(core::Receive<Protocol>{broker, letter}); }
+
+  Ready join(std::uint64_t member, std::optional<Number> after = {}) {
+    const Join wanted{"alps", "Ann", log, after};
+    return step(core::Request<Protocol>{core::SessionId{member}, core::RequestId{1}, wanted});
+  }
+
+  Ready next_report() {
+    now_.mono += std::chrono::milliseconds(200);
+    return step(core::Timeout{});
+  }
+
+  Ready broker_has(Number last) {
+    const Forward asked = std::get<Forward>(next_report().messages.back().message);
+    return hear(Answer{asked.question, Joined{"alps", log, 1, last}});
+  }
+
+ private:
+  core::Now now_;
+  Sessions server_{{.self = core::NodeId{2}, .members = {{broker, "broker"}}}, 0};
+};
+
+TEST_F(ChatServer, TellsACrowdLessOftenWhoIsThere) {
+  for (std::uint64_t member = 2; member <= 500; ++member) join(member);
+  EXPECT_EQ(hear(Presence{"alps", {"Ann"}, 0}).pushes.at(0).sessions.size(), 500U);
+  const Presence newer{"alps", {"Ann", "Bob"}, 0};
+  next_report();
+  next_report();
+  EXPECT_TRUE(hear(newer).pushes.empty());
+  next_report();
+  EXPECT_EQ(hear(newer).pushes.at(0).sessions.size(), 500U);
+}
+
+TEST_F(ChatServer, StartsAClientAnewThatIsAheadOfTheBroker) {
+  EXPECT_TRUE(join(2, 1).replies.empty());
+  EXPECT_EQ(broker_has(0).replies.at(0).result, Result(Joined{"alps", log, 1, 0}));
+}
+
+TEST_F(ChatServer, KeepsAClientWaitingThatIsOnlyAheadOfThisServer) {
+  join(2, 1);
+  EXPECT_TRUE(broker_has(1).replies.empty());
+  const Ready caught_up = hear(News{"alps", log, 1, 1, {{"alps", 1, "id", "Bob", "Hi", 0}}});
+  EXPECT_EQ(caught_up.replies.at(0).result, Result(Joined{"alps", log, 2, 1}));
+}
+
+}  // namespace
+}  // namespace chat

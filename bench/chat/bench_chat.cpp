@@ -21,7 +21,7 @@ namespace {
 using bench::Clock;
 
 struct ChatAsked : bench::Asked {
-  std::uint32_t people = 100;
+  std::uint32_t people = 1'000;
   std::uint32_t messages = 0;
 };
 

@@ -1,11 +1,25 @@
 #include "rig/program.hpp"
 
+#include <sys/resource.h>
+
 #include <CLI/CLI.hpp>
 #include <cstdio>
 #include <exception>
 #include <filesystem>
 
 namespace bench {
+
+namespace {
+
+/// Most shells allow 1,024, and each client of a bench takes one.
+void allow_many_files() {
+  rlimit files{};
+  ::getrlimit(RLIMIT_NOFILE, &files);
+  files.rlim_cur = files.rlim_max;
+  ::setrlimit(RLIMIT_NOFILE, &files);
+}
+
+}  // namespace
 
 void add_flags(CLI::App& app, Asked& asked, const std::vector<std::string>& rivals) {
   asked.rivals = rivals;
@@ -30,6 +44,7 @@ int run_program(CLI::App& app, int argc, char** argv, const std::function<void()
   } catch (const CLI::ParseError& error) {
     return app.exit(error) == 0 ? 0 : wrong_usage;
   }
+  allow_many_files();
   try {
     run();
   } catch (const std::exception& problem) {

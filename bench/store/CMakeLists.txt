@@ -2,7 +2,7 @@
 set(consensus ${PROJECT_SOURCE_DIR}/bench/consensus)
 lab_program(bench_store
   SOURCES bench_store.cpp store.cpp levels.cpp ${consensus}/measure.cpp ${consensus}/keys.cpp ${consensus}/report.cpp
-          ${consensus}/nodes.cpp ${consensus}/etcd.cpp ${consensus}/base64.cpp
+          ${consensus}/nodes.cpp ${consensus}/ours.cpp ${consensus}/etcd.cpp ${consensus}/base64.cpp
   LINKS bench_rig lab_process)
 target_include_directories(bench_store PRIVATE ${consensus})
 target_compile_definitions(bench_store PRIVATE NODE="$<TARGET_FILE:store_node>")

@@ -2,30 +2,26 @@
 #pragma once
 
 #include <cstdint>
-#include <memory>
 #include <string>
 
-#include "nodes.hpp"
+#include "ours.hpp"
 
 namespace bench {
 
-class Store : public Nodes {
+class Store : public Ours {
  public:
   Store(const std::string& program, const Setting& setting);
 
   /// The level of what is asked by clients() from now on; at first quorum.
-  void ask_at(const std::string& level) { level_ = level; }
+  void ask_at(const std::string& level) { ask_with("?level=" + level); }
 
   /// Every message between node 1 and another takes so much longer. Throws Wrong.
   void delay_first(std::uint32_t ms) const;
 
  private:
-  bool leads(HttpConnection& node) const override;
-  std::unique_ptr<Client> client_of(std::uint16_t port) const override;
   void order(std::size_t node, const std::string& order) const;
 
   std::string folder_;
-  std::string level_ = "quorum";
 };
 
 }  // namespace bench

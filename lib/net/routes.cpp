@@ -53,6 +53,7 @@ std::optional<PathParameters> match(const std::vector<std::string>& pattern,
 
 std::expected<std::vector<std::string>, HttpResponse> split_path(std::string_view path) {
   std::vector<std::string> parts;
+  parts.reserve(static_cast<std::size_t>(std::ranges::count(path, '/')));
   while (path.starts_with('/')) {
     path.remove_prefix(1);
     const std::size_t end = std::min(path.find('/'), path.size());
@@ -77,13 +78,15 @@ void RouteTable::add(std::string_view method, std::string_view pattern) {
 std::expected<RouteTable::Found, HttpResponse> RouteTable::find(const HttpRequest& request) const {
   auto path = split_path(request.path);
   if (!path) return std::unexpected(std::move(path).error());
-  std::string methods;
   for (std::size_t i = 0; i < routes_.size(); ++i) {
-    auto parameters = match(routes_[i].parts, *path);
-    if (!parameters) continue;
-    if (routes_[i].method == request.method) return Found{i, std::move(*parameters)};
-    methods += (methods.empty() ? "" : ", ") + routes_[i].method;
-    if (routes_[i].method == "GET") methods += ", HEAD";
+    if (routes_[i].method != request.method) continue;
+    if (auto parameters = match(routes_[i].parts, *path)) return Found{i, std::move(*parameters)};
+  }
+  std::string methods;
+  for (const Route& route : routes_) {
+    if (!match(route.parts, *path)) continue;
+    methods += (methods.empty() ? "" : ", ") + route.method;
+    if (route.method == "GET") methods += ", HEAD";
   }
   if (methods.empty()) return std::unexpected(problem(404, "There is nothing at this path."));
   HttpResponse refused = problem(405, "This path takes " + methods + ".");

@@ -185,6 +185,10 @@ TEST(Utf8, FollowsTheStandardAtEveryEdge) {
     EXPECT_FALSE(wire::is_utf8(bad)) << wire::to_hex(bad);
   }
   EXPECT_TRUE(wire::is_utf8("\0"s));
+  for (std::size_t at = 0; at <= 40; ++at) {
+    EXPECT_TRUE(wire::is_utf8(std::string(40, 'a').insert(at, "\xc2\x80"))) << at;
+    EXPECT_FALSE(wire::is_utf8(std::string(40, 'a').insert(at, "\x80"))) << at;
+  }
 }
 
 }  // namespace

@@ -25,11 +25,21 @@ std::size_t character_bytes(std::string_view text) {
   return length;
 }
 
+constexpr std::size_t run_bytes = 16;
+
+/// Most text is ASCII, and the compiler checks a run of that at once.
+bool starts_with_ascii(std::string_view text) {
+  if (text.size() < run_bytes) return false;
+  unsigned char bits = 0;
+  for (std::size_t i = 0; i < run_bytes; ++i) bits |= static_cast<unsigned char>(text[i]);
+  return bits < 0x80;
+}
+
 }  // namespace
 
 bool is_utf8(std::string_view text) {
   while (!text.empty()) {
-    const std::size_t bytes = character_bytes(text);
+    const std::size_t bytes = starts_with_ascii(text) ? run_bytes : character_bytes(text);
     if (bytes == 0) return false;
     text.remove_prefix(bytes);
   }

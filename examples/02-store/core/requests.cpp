@@ -47,7 +47,7 @@ void Store::read(const Caller& caller, const Get& get, Ready& ready) {
                                .newest = own});
   const Ask ask{number, get.key, own.version};
   if (get.level != Level::one || own.version < get.at_least) tell_others(ask, ready);
-  tell(config_.self, ask, ready);
+  tell(config_.self, Has{number, own.version, {}}, ready);
 }
 
 // ---- Writes -------------------------------------------------------------------------------------

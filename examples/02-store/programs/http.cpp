@@ -36,11 +36,11 @@ struct About {
 
 api::Read<About> about_in(const Places& places, const HttpRequest& request) {
   constexpr std::array<std::string_view, 2> known = {"level", "at-least"};
-  const auto key = api::key_in(places[0], Config{}.max_key_bytes);
+  auto key = api::key_in(places[0], Config{}.max_key_bytes);
   if (!key) return std::unexpected(key.error());
   const auto given = net::query_in(request.query, known);
   if (!given) return std::unexpected(given.error());
-  About about{*key};
+  About about{std::move(*key)};
   if (const auto level = given->find("level"); level != given->end()) {
     const auto named = api::named<Level>(level->second);
     if (!named) return std::unexpected("level must be one, quorum or all");
@@ -55,21 +55,21 @@ api::Read<About> about_in(const Places& places, const HttpRequest& request) {
 }
 
 Asking ask_put(const ToldStore&, const Places& places, const HttpRequest& request) {
-  const auto about = about_in(places, request);
+  auto about = about_in(places, request);
   if (!about) return bad_request(about.error());
-  return Put{about->key, request.body, about->level, about->at_least};
+  return Put{std::move(about->key), request.body, about->level, about->at_least};
 }
 
 Asking ask_delete(const ToldStore&, const Places& places, const HttpRequest& request) {
-  const auto about = about_in(places, request);
+  auto about = about_in(places, request);
   if (!about) return bad_request(about.error());
-  return Delete{about->key, about->level, about->at_least};
+  return Delete{std::move(about->key), about->level, about->at_least};
 }
 
 Asking ask_get(const ToldStore&, const Places& places, const HttpRequest& request) {
-  const auto about = about_in(places, request);
+  auto about = about_in(places, request);
   if (!about) return bad_request(about.error());
-  return Get{about->key, about->level, about->at_least};
+  return Get{std::move(about->key), about->level, about->at_least};
 }
 
 // ---- What a node knows --------------------------------------------------------------------------
@@ -177,6 +177,7 @@ net::HttpResponse with_version(net::HttpResponse response, const Version& versio
 /// What a program of bytes must not be taken for.
 net::HttpResponse bytes(const Found& found) {
   net::HttpResponse response{200, "application/octet-stream", found.value, {}};
+  response.headers.reserve(3);  // the version and the leader follow
   response.headers.push_back({"X-Content-Type-Options", "nosniff"});
   return with_version(std::move(response), found.version);
 }

@@ -26,8 +26,11 @@ FROM lab AS build
 USER root
 WORKDIR /src
 COPY . .
+# Every system needs these, so the second image takes them from the cache. The classic builder comes by here for an
+# editor's container, too: without LIBRARIES and PROGRAMS nothing is compiled.
+ARG LIBRARIES="core wire wire_json disk flags net api page child"
+RUN [ -z "${LIBRARIES}" ] || { cmake --preset programs && cmake --build build/programs --target ${LIBRARIES}; }
 ARG PROGRAMS
-# Without PROGRAMS nothing is compiled: the classic builder comes by here for an editor's container, too.
 RUN install -d /programs \
  && { [ -z "${PROGRAMS}" ] \
       || { cmake --preset programs && cmake --build build/programs --target ${PROGRAMS}; }; } \

@@ -336,11 +336,11 @@ class Runner {
 
 int run_program(const Program& program, int argc, char** argv) {
   const std::vector<std::string_view> words(argv + 1, argv + argc);
-  const std::string help = usage(argv[0], program.system, program.subject);
   const auto arguments = parse_arguments(words, program.subject);
-  if (!arguments) return refuse(arguments.error() + "\n\n" + help);
+  if (!arguments)
+    return refuse(arguments.error() + "\n--help lists the commands and their options.");
   if (arguments->command == Command::help) {
-    std::printf("%s", help.c_str());
+    std::printf("%s", usage(argv[0], program.system, program.subject).c_str());
     return exit_good;
   }
   return Runner(program, *arguments).run();

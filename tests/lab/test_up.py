@@ -69,6 +69,11 @@ class Up(LabTest):
         self.assertIn("web is already running.", self.lab_ok("up", "web", "-d"))
         self.assertEqual(self.pids(), before)
 
+    def test_a_second_up_names_what_is_paused(self):
+        self.lab_ok("up", "web", "-d")
+        self.lab_ok("pause", "one")
+        self.assertIn("one is paused: ./lab resume one", self.lab_ok("up", "web", "-d"))
+
     def test_up_starts_what_is_missing_of_a_system(self):
         self.lab_ok("up", "web", "-d")
         before = self.pids()

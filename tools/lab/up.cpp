@@ -173,13 +173,18 @@ void tell_what_runs(const Systems& systems, const RunRecord& record) {
   for (const SystemSpec& system : systems) {
     if (find_system(record, system.name) == nullptr) continue;
     std::string dead;
+    std::string paused;
     for (const ProcessRecord& process : record.processes) {
+      if (process.system != system.name) continue;
       const std::string state = state_now(process).state;
-      if (process.system != system.name || (state != "died" && state != "stopped")) continue;
-      dead += (dead.empty() ? "" : ", ") + process.name;
+      if (state == "paused") {
+        paused += fmt::format("{0} is paused: ./lab resume {0} wakes it.\n", process.name);
+      }
+      if (state == "died" || state == "stopped") dead += (dead.empty() ? "" : ", ") + process.name;
     }
     show(fmt::format("{} is already running{}.\n", system.name,
                      dead.empty() ? "" : ", without " + dead + ": starting what is missing"));
+    show(paused);
   }
 }
 

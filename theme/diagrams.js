@@ -59,7 +59,7 @@
       securityLevel: 'strict',
       theme: 'base',
       fontFamily: c.font,
-      flowchart: { wrappingWidth: 260 },
+      flowchart: { wrappingWidth: 260, ...(c.phone && { nodeSpacing: 30, minNodeWidth: 60 }) },
       sequence: { mirrorActors: false, messageMargin: 30 + FALL, ...(c.phone && columns(source)) },
       themeVariables: {
         darkMode: c.dark,

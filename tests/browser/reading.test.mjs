@@ -95,10 +95,12 @@ const tooSmall = (page) =>
 
 test('every diagram can be read on a phone', async () => {
   const page = await book.page({ size: [390, 800] });
+  const found = [];
   for (const { url } of withDiagrams) {
     await visit(page, url);
-    assert.deepEqual([...(await tooSmall(page)), ...(await wider(page))], [], url);
+    for (const what of [...(await tooSmall(page)), ...(await wider(page))]) found.push(`${url}: ${what}`);
   }
+  assert.deepEqual(found, []);
 });
 
 test('a diagram is drawn anew when the window becomes narrow', async () => {

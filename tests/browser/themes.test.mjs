@@ -79,7 +79,7 @@ test('a diagram has one name and its words for a screen reader, and no text besi
   const words = await picture.evaluate(
     (element) => document.getElementById(element.getAttribute('aria-describedby')).textContent,
   );
-  assert.match(words, /The data store \(sessions 3 to 5\)/);
+  assert.match(words, /The data store keeps copies that may differ/);
 });
 
 test('two changes of theme in a row end in the colours of the last', async () => {

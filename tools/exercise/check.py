@@ -155,7 +155,8 @@ def claims_of(names: Sequence[str] = ()) -> Iterator[Callable[[], Claim]]:
             yield partial(claim_of, "solution", exercise.solved, "", True)
             for wrong in exercise.wrong:
                 answered = partial(exercise.answered_wrong, wrong)
-                yield partial(claim_of, wrong.name, answered, wrong.breaks, wrong.passes_unit_tests)
+                yield partial(claim_of, wrong.name, answered, wrong.breaks, wrong.passes_unit_tests,
+                              wrong.seed)
 
 
 def claim_of_stage(system: stages.System, stage: stages.Stage) -> Claim:
@@ -165,8 +166,9 @@ def claim_of_stage(system: stages.System, stage: stages.Stage) -> Claim:
 
 
 def claim_of_answer(exercise: Exercise, answer: str, files: Callable[[], dict[str, str]],
-                    breaks: str, passes: bool) -> Claim:
-    """`breaks` is a promise, or nothing; `passes` is about the unit tests."""
+                    breaks: str, passes: bool, seed: int | None = None) -> Claim:
+    """`breaks` is a promise, or nothing; `passes` is about the unit tests. With a `seed`, that one
+    alone has to break it."""
     system = exercise.system
     name = name_of(system, f"{exercise.name}_{answer}")
     tests = tests_of(exercise, name, mine.core_of(system, commands.shown(PROOF / name)))
@@ -174,7 +176,8 @@ def claim_of_answer(exercise: Exercise, answer: str, files: Callable[[], dict[st
                        len(exercise.solution.keeps), breaks)
 
     def judge(seeds: int) -> list[str]:
-        return judge_tests(name, tests, passes) + promises(seeds)
+        first, last = (0, seeds - 1) if seed is None else (seed, seed)
+        return judge_tests(name, tests, passes) + promises(first, last)
 
     return Claim(name, files(), not system.run, True, judge)
 
@@ -215,8 +218,8 @@ def judge_tests(name: str, command: list[str], passes: bool) -> list[str]:
 
 
 def judge_answer(name: str, simulator: list[str], promises: int, breaks: str,
-                 seeds: int) -> list[str]:
-    verdict = build.simulate(simulator, promises, 0, seeds - 1)
+                 first: int, last: int) -> list[str]:
+    verdict = build.simulate(simulator, promises, first, last)
     if verdict.crashed:
         return [f"{name} is judged: {verdict.crashed}"]
     if breaks and breaks not in verdict.broken():

@@ -18,6 +18,7 @@ class Wrong:
     about: str
     breaks: str  # the promise
     passes_unit_tests: bool
+    seed: int | None = None  # that the book names for it
 
 
 @dataclass(frozen=True)
@@ -100,7 +101,8 @@ def read_exercise(system: stages.System, file: Path) -> Exercise | None:
             where=told["where"], lines=told["lines"], minutes=told["minutes"],
             level=told["level"], breaks=told["breaks"], page=told["page"], done=told["done"].strip(),
             hints=tuple(hint.strip() for hint in told["hints"]),
-            wrong=tuple(Wrong(one["name"], one["about"], one["breaks"], one["passes_unit_tests"])
+            wrong=tuple(Wrong(one["name"], one["about"], one["breaks"], one["passes_unit_tests"],
+                              one.get("seed"))
                         for one in wrong),
             languages=languages,
         )

@@ -220,7 +220,7 @@ class Claims(TestCase):
         with mock.patch.object(build, "run_tests", lambda name: tests), \
                 mock.patch.object(build, "simulate", lambda *_: found):
             return (check.judge_tests("an answer", [], passes)
-                    + check.judge_answer("an answer", [], 3, breaks, 500))
+                    + check.judge_answer("an answer", [], 3, breaks, 0, 499))
 
     def test_an_answer_that_is_as_it_says(self):
         bad = build.Tests(1, ["X"])

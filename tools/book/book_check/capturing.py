@@ -6,6 +6,7 @@ import re
 import signal
 import socket
 import subprocess
+import sys
 import tempfile
 import textwrap
 import time
@@ -78,7 +79,8 @@ def check(root: Path, live: bool) -> list[Problem]:
         for path in sorted((root / captures.GENERATED).glob("*"))
         if path.suffix != ".txt" or path.stem not in known
     ]
-    for name in known:
+    for number, name in enumerate(known, start=1):
+        print(f"transcript {number} of {len(known)}: {name}", file=sys.stderr, flush=True)
         spec = f"{captures.SPECS}/{name}.txt"
         try:
             found += _compare(root, captures.read(root, name), live)

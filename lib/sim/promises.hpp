@@ -16,9 +16,9 @@
 namespace sim {
 
 /// A system derives from this and overrides what it needs. `P` is the protocol of its nodes, `Q`
-/// that of its clients, and `Guarantee` an enum that names each Promise in `all`, in order. A run
+/// that of its clients, and `Guarantee` an enum that names each Promise in `All`, in order. A run
 /// goes on after a broken promise, so that it tells which of the others are kept.
-template <class P, class Q, class Guarantee, const auto& all>
+template <class P, class Q, class Guarantee, const auto& All>
 class Promises {
  public:
   virtual ~Promises() = default;
@@ -56,13 +56,13 @@ class Promises {
   /// `what` is one sentence for a person; without one, nothing is broken.
   void broken(Guarantee guarantee, const std::optional<std::string>& what) {
     if (!what || !is_judged(guarantee)) return;
-    const std::string name(all[std::to_underlying(guarantee)].name);
+    const std::string name(All[std::to_underlying(guarantee)].name);
     const bool is_known = std::ranges::count(noted_, name, &Finding::checker) > 0;
     if (!is_known) noted_.push_back({name, *what});
   }
 
  private:
-  static inline std::uint32_t judged_ = all.size();
+  static inline std::uint32_t judged_ = All.size();
 
   std::vector<Finding> noted_;
 };

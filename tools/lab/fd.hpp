@@ -16,6 +16,7 @@ class Fd {
     return *this;
   }
   Fd(const Fd&) = delete;
+  Fd& operator=(const Fd&) = delete;
   ~Fd() {
     if (fd_ >= 0) close(fd_);
   }

@@ -9,6 +9,7 @@
 #include <algorithm>
 #include <array>
 #include <thread>
+#include <tuple>
 
 #include "commands.hpp"
 #include "logs.hpp"
@@ -272,14 +273,19 @@ class Arrival {
     return fmt::format("building {}{}{}", name, found->detail.empty() ? "" : ": ", found->detail);
   }
 
+  // A supervisor that doesn't answer has ended, and its systems with it.
+  void take_down(const std::string& name) {
+    std::ignore = ask_supervisor(paths_.run, {"down", name});
+  }
+
   void fail(const std::string& name, const std::string& why) {
     status_ = report(as_problem(why));
     // One that has just come leaves nothing behind.
-    if (std::ranges::find(new_, name) != new_.end()) ask_supervisor(paths_.run, {"down", name});
+    if (std::ranges::find(new_, name) != new_.end()) take_down(name);
   }
 
   int give_up() {
-    for (const std::string& name : new_) ask_supervisor(paths_.run, {"down", name});
+    for (const std::string& name : new_) take_down(name);
     progress_.clear();
     return report({"stopped before everything was ready.", {}, interrupted});
   }

@@ -25,6 +25,9 @@ std::size_t allocated = 0;
   std::abort();
 }
 
+// GoogleTest sorts with memory from this one. The sanitizer's own would not match our delete.
+void* operator new(std::size_t size, const std::nothrow_t&) noexcept { return operator new(size); }
+
 [[gnu::noinline]] void operator delete(void* memory) noexcept { std::free(memory); }
 [[gnu::noinline]] void operator delete(void* memory, std::size_t) noexcept { std::free(memory); }
 // NOLINTEND(cppcoreguidelines-no-malloc)

@@ -38,7 +38,7 @@ TEST(QueuePage, IsServedWithAllThatItNames) {
     EXPECT_EQ(file.status, 200U) << (*at)[1];
     EXPECT_THAT(file.content_type, Not(StartsWith("text/html"))) << (*at)[1];
   }
-  EXPECT_EQ(named, 3);
+  EXPECT_EQ(named, 4);
 }
 
 TEST(QueuePage, ImportsOnlyWhatIsServed) {

@@ -56,6 +56,14 @@ class Turns(unittest.TestCase):
         self.assertEqual(set(turns[1:3]), {"one", "two"})
         self.assertEqual(set(turns[3:]), {"old", "other"})
 
+    def test_an_urgent_part_is_first_whenever_it_has_changed(self):
+        with (self.root / "tools/lab/parts.txt").open("a") as parts:
+            parts.write("\npart bare\nof cmake\nurgent\n")
+        self.assertIn("bare", self.turns()[3:])
+        for minute in (1, 2, 3):
+            self.commit("cmake/a", f"2026-01-05T00:0{minute}:00Z")
+            self.assertEqual(self.turns()[1], "bare")
+
     def test_another_part_is_the_first_after_each_commit(self):
         firsts = {self.turns()[1]}
         self.commit("lib/new/b", "2026-01-05T00:01:00Z")

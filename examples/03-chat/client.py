@@ -109,8 +109,18 @@ class Room:
     def say(self, text: str) -> None:
         said: Told = {"type": "say", "room": self.room, "id": secrets.token_hex(16), "seen": self.last, "text": text}
         self.unsaid[said["id"]] = said
-        if self.is_there:
-            self.tell(said)
+        if len(self.unsaid) == 1:
+            self.say_first()
+
+    def say_first(self) -> None:
+        """One at a time: what must be said again would be overtaken by the next."""
+        waiting = list(self.unsaid.values())
+        if waiting and self.is_there:
+            self.tell(waiting[0])
+
+    def settle(self, told: Told) -> None:
+        if self.unsaid.pop(told["id"], None):
+            self.say_first()
 
     def tell(self, told: Told) -> None:
         try:
@@ -143,18 +153,18 @@ class Room:
             for said in list(self.unsaid.values()):
                 if told["anew"]:
                     said["seen"] = told["last"]  # there it is new
-                self.tell(said)
+            self.say_first()
         elif told["type"] == "message":
             if told["number"] <= self.last:
                 return False
             self.last = told["number"]
         elif told["type"] in ("said", "unknown"):
-            self.unsaid.pop(told["id"], None)
+            self.settle(told)
         elif told["type"] == "refused" and told["id"] in self.unsaid:
             if told["reason"] in ("invalid", "too_long", "room_full"):
-                del self.unsaid[told["id"]]
+                self.settle(told)
             else:
-                threading.Timer(1, self.tell, [self.unsaid[told["id"]]]).start()
+                threading.Timer(1, self.say_first).start()
                 return False
         return True
 

@@ -39,7 +39,17 @@ class Room {
     const id = randomBytes(16).toString("hex");
     const said = { type: "say", room: this.room, id, seen: this.last, text };
     this.unsaid.set(id, said);
-    if (this.isThere) this.tell(said);
+    if (this.unsaid.size === 1) this.sayFirst();
+  }
+
+  // One at a time: what must be said again would be overtaken by the next.
+  private sayFirst(): void {
+    const [first] = this.unsaid.values();
+    if (first && this.isThere) this.tell(first);
+  }
+
+  private settle(id: string): void {
+    if (this.unsaid.delete(id)) this.sayFirst();
   }
 
   private tell(told: Told): void {
@@ -103,10 +113,10 @@ class Room {
         return `-- here: ${told.people.join(", ")}${others}`;
       }
       case "said":
-        this.unsaid.delete(told.id);
+        this.settle(told.id);
         return undefined;
       case "unknown":
-        this.unsaid.delete(told.id);
+        this.settle(told.id);
         return "-- perhaps said: nobody can tell any more";
       case "refused":
         return this.onRefused(told);
@@ -122,8 +132,8 @@ class Room {
     [this.log, this.last, this.isThere, this.failures] = [log, first - 1, true, 0];
     for (const said of this.unsaid.values()) {
       if (isAnew) said.seen = last; // there it is new
-      this.tell(said);
     }
+    this.sayFirst();
     if (isAnew) return "-- the room has begun anew";
     return gone > 0 ? `-- ${gone} messages are gone` : undefined;
   }
@@ -132,10 +142,10 @@ class Room {
   private onRefused({ id, reason }: Told): string | undefined {
     const said = this.unsaid.get(id);
     if (!refusedForGood.includes(reason)) {
-      setTimeout(() => (said ? this.tell(said) : this.join()), 1_000);
+      setTimeout(() => (said ? this.sayFirst() : this.join()), 1_000);
       return undefined;
     }
-    this.unsaid.delete(id);
+    this.settle(id);
     if (said) return `-- refused: ${reason}`;
     console.error("The server takes no such name, or no such room.");
     process.exit(1);

@@ -18,8 +18,9 @@ const { start, stop, startAll, stopAll, originOf } = await threeNodes(process.en
 let browser;
 
 /** Somebody who has come in, at the page of that server. */
-async function comeIn(name, server, options = {}) {
+async function comeIn(name, server, options = {}, prepare = () => {}) {
   const page = await browser.page({ at: originOf(server), ...options });
+  await prepare(page);
   await page.goto('/');
   await page.getByLabel('Your name').fill(name);
   await page.getByRole('button', { name: 'Come in' }).click();
@@ -36,6 +37,17 @@ async function enter(page, room) {
 async function say(page, text) {
   await page.getByLabel('Your message').fill(text);
   await page.keyboard.press('Enter');
+}
+
+/** Stands between a page and its server, and is too busy once. */
+function refusingTheFirstSay(socket) {
+  const server = socket.connectToServer();
+  let says = 0;
+  socket.onMessage((text) => {
+    const { type, room, id } = JSON.parse(text);
+    if (type !== 'say' || ++says > 1) return server.send(text);
+    socket.send(JSON.stringify({ type: 'refused', room, id, reason: 'too_busy' }));
+  });
 }
 
 const texts = '[role=log]:not([hidden]) .text';
@@ -89,6 +101,16 @@ test('who loses the server comes back to the same list, and nothing is there twi
   await start(ONE);
   for (const page of [ann, bob, pat]) await hasOnly(page, 'before', 'meanwhile', 'said without a server');
   await bob.getByText('While you were away').waitFor();
+});
+
+test('what must be said again is not overtaken by what the same person says next', async () => {
+  const ann = await comeIn('Ann', ONE, {}, (page) => page.routeWebSocket(/chat$/, refusingTheFirstSay));
+  const bob = await comeIn('Bob', TWO);
+  for (const page of [ann, bob]) await enter(page, 'order');
+  await say(ann, 'first');
+  await say(ann, 'second');
+  for (const text of ['first', 'second']) await heard(bob, text);
+  assert.deepEqual(await all(bob), ['first', 'second']);
 });
 
 test('Chromium and Firefox talk, lose their server, and come back to the same list', async () => {

@@ -23,15 +23,19 @@ class Member:
     def __init__(self, test, servers, name: str, room="alps"):
         self.room = Room([server.address for server in servers], name, room)
         self.told = []
+        self.is_closed = False
         test.addCleanup(self.close)
         threading.Thread(target=self._listen, daemon=True).start()
         wait_for(lambda: self.room.is_there, f"{name} in {room}")
 
     def _listen(self):
         for told in self.room.listen():
+            if self.is_closed:
+                return  # or it would walk into the room of a later test that gets the same port
             self.told.append(told)
 
     def close(self):
+        self.is_closed = True
         if self.room.connection:
             self.room.connection.close()
 
@@ -119,7 +123,7 @@ class People(ChatTest):
         shutil.copytree(self.folder / "node-1", self.folder / "backup")
         self.broker = self.node(1)
         ann.say("lost", "lost, too")
-        ann.wait_to_hear("lost, too")
+        ann.wait_to_hear("lost", "lost, too")
         self.broker.kill()
         self.one.kill()
         shutil.rmtree(self.folder / "node-1")

@@ -4,6 +4,7 @@ import re
 import socket
 import subprocess
 import sys
+import time
 import unittest
 
 from realtest import BUILD, ROOT, RealTest, free_port, wait_for
@@ -68,6 +69,21 @@ class ClientInTypeScript(ChatTest):
         bob.wait_for("Ann: two")
         self.assertEqual(sorted(bob.heard()), ["Ann: one", "Ann: two", "Bob: three"])
         wait_for(lambda: ann.heard() == bob.heard(), "the same order for both")
+
+
+class ClientsInATerminal(ChatTest):
+    flags = ("--max-says-a-second", 10)
+
+    def test_keep_a_persons_lines_in_order_when_some_must_be_said_again(self):
+        for name, runner in {"client.py": sys.executable, "client.ts": find_node()}.items():
+            with self.subTest(name):
+                ann = Running(self, runner, CHAT / name, "--name", "Ann", "--room", name, "--server", self.one.address)
+                ann.wait_for("-- here: ")
+                for number in range(25):
+                    ann.say(str(number))
+                    time.sleep(0.05)  # twice as fast as the server allows
+                wait_for(lambda: len(ann.heard()) == 25, "all lines")
+                self.assertEqual(ann.heard(), [f"Ann: {number}" for number in range(25)])
 
 
 class ChatInOneFile(RealTest):

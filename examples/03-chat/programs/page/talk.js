@@ -5,6 +5,7 @@
 //   gets what it has missed.
 // - It says a thing again, with the same id, until it is told what came of it: so it is in the room
 //   once.
+// - It says one thing at a time: so what must be said again is not overtaken by the next.
 
 const AGAIN_MS = { first: 300, most: 5000 }; // between attempts to connect; doubled with each
 const PATIENCE_MS = 30000; // without an answer; then another connection is tried
@@ -46,7 +47,7 @@ export class Talk {
     const id = bytes.map((byte) => byte.toString(16).padStart(2, '0')).join('');
     const line = { id, from: this.name, text, state: 'on its way' };
     room.unsaid.set(id, { line, ask: { type: 'say', room: room.name, id, seen: room.last, text } });
-    this.#say(room, id);
+    if (room.unsaid.size === 1) this.#sayFirst(room);
     this.changed(room);
   }
 
@@ -111,8 +112,8 @@ export class Talk {
     this.#tell({ type: 'join', room: name, name: this.name, ...known });
   }
 
-  #say(room, id) {
-    const unsaid = room.unsaid.get(id);
+  #sayFirst(room) {
+    const [unsaid] = room.unsaid.values();
     if (!unsaid || !room.isThere) return; // it is said once this is there
     unsaid.toldAt = Date.now();
     this.#tell(unsaid.ask);
@@ -139,7 +140,7 @@ export class Talk {
       if (room.log !== undefined && last >= first) room.lines.push({ note: 'While you were away' });
       if (room.log === undefined) room.known = last; // what was said before one has come is not new
       Object.assign(room, { log, last: first - 1, isThere: true });
-      for (const id of room.unsaid.keys()) this.#say(room, id);
+      this.#sayFirst(room);
     },
 
     message: (room, { number, id, from, text, at }) => {
@@ -147,15 +148,16 @@ export class Talk {
       room.last = number;
       if (number > room.known) room.unread++;
       const line = room.unsaid.get(id)?.line ?? {};
-      room.unsaid.delete(id);
+      if (room.unsaid.delete(id)) this.#sayFirst(room);
       room.lines.push(Object.assign(line, { number, id, from, text, at, state: '' }));
     },
 
-    said: () => {}, // the message itself comes, too
+    // The message itself comes, too, unless the room has dropped it since.
+    said: (room, { id, number }) => number <= room.last && this.#settle(room, id, 'said, and gone by now'),
 
     refused: (room, { id, reason }) => {
       if (!id) return this.#refuseRoom(room, reason);
-      if (REFUSED_FOR_NOW.has(reason)) return setTimeout(() => this.#say(room, id), 1000);
+      if (REFUSED_FOR_NOW.has(reason)) return setTimeout(() => this.#sayFirst(room), 1000);
       this.#settle(room, id, `not said: ${reason.replaceAll('_', ' ')}`);
     },
 
@@ -180,5 +182,6 @@ export class Talk {
     if (!unsaid) return;
     room.unsaid.delete(id);
     room.lines.push(Object.assign(unsaid.line, { state }));
+    this.#sayFirst(room);
   }
 }

@@ -10,12 +10,12 @@ constexpr std::size_t value_bytes = 256;
 
 }  // namespace
 
-std::string Key::name() const {
-  return fmt::format("c{:03}k{:03}g{:07}", client_, number_, generation_);
-}
+void Key::make_name() { name_ = fmt::format("c{:03}k{:03}g{:07}", client_, number_, generation_); }
 
 std::string Key::value() const {
-  std::string value = fmt::format("{} {} ", name(), writes_);
+  std::string value;
+  value.reserve(value_bytes);
+  value.append(name_).append(" ").append(std::to_string(writes_)).append(" ");
   value.resize(value_bytes, 'x');
   return value;
 }

@@ -7,6 +7,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "core/bytes.hpp"
@@ -61,6 +62,17 @@ struct Outbox {
   std::vector<disk::RawWrite> writes;
   std::vector<core::Load> loads;
 };
+
+/// As `whole = {}`, but its two busiest lists keep their memory, which the next turn needs again.
+template <class Whole, class A, class B>
+void start_anew(Whole& whole, std::vector<A>& answers, std::vector<B>& messages) {
+  auto kept = std::pair(std::exchange(answers, {}), std::exchange(messages, {}));
+  whole = {};
+  answers = std::move(kept.first);
+  messages = std::move(kept.second);
+  answers.clear();
+  messages.clear();
+}
 
 /// A core and its Api as the loop sees them. The on_ calls of a turn come first, then one turn().
 class Driver {

@@ -96,6 +96,7 @@ class Loop::Impl final : public HttpSink {
   bool has_something_to_do() const {
     return driver_.has_inputs() || is_due(driver_.next_timeout());
   }
+  void take_inputs();
   void turn();
   void carry_out();
   void write_to_disk();
@@ -127,6 +128,7 @@ class Loop::Impl final : public HttpSink {
   std::uint64_t open_requests_ = 0;  // handed to the core and not answered
   std::uint64_t writes_under_way_ = 0;
   std::uint64_t unsynced_bytes_ = 0;
+  SteadyTime wrote_at_;
   bool has_room_ = true;  // the disk
   Outbox outbox_;
   Metrics metrics_;
@@ -145,7 +147,7 @@ std::expected<void, std::string> Loop::Impl::run() {
   flush_log();
   while (!disk_failed_ && !may_end()) {
     timeout_.arm(driver_.next_timeout());
-    take_what_is_there(io_, !has_something_to_do());
+    take_inputs();
     if (disk_) collect_from_disk();
     turn();
     flush_log();
@@ -157,9 +159,20 @@ std::expected<void, std::string> Loop::Impl::run() {
   return {};
 }
 
+/// After a short turn the peers work on the first requests while this node reads the next. A long
+/// one is better where its writes share a sync, and before a time-out, which an unread heartbeat
+/// may call off.
+void Loop::Impl::take_inputs() {
+  if (take_what_is_there(io_, !has_something_to_do(), short_turn)) return;
+  const bool is_writing = now() < wrote_at_ + std::chrono::milliseconds(100);
+  if (!peers_.has_peers() || is_writing || is_due(driver_.next_timeout())) {
+    take_what_is_there(io_, false, long_turn - short_turn);
+  }
+}
+
 void Loop::Impl::turn() {
   if (!has_something_to_do()) return;
-  outbox_ = {};
+  start_anew(outbox_, outbox_.responses, outbox_.messages);
   driver_.turn(read_clocks(), outbox_);
   ++metrics_.turns;
   carry_out();
@@ -188,6 +201,7 @@ void Loop::Impl::carry_out() {
 void Loop::Impl::write_to_disk() {
   metrics_.disk_writes += outbox_.writes.size();
   if (disk_) {
+    if (!outbox_.writes.empty()) wrote_at_ = now();
     writes_under_way_ += outbox_.writes.size();
     for (const disk::RawWrite& write : outbox_.writes) unsynced_bytes_ += size_of(write);
     return disk_->submit(std::move(outbox_.writes), std::move(outbox_.loads));

@@ -208,7 +208,7 @@ class CoreDriver final : public Driver {
     if (const auto due = core_.next_timeout(); due && *due <= now.mono) step(now, core::Timeout{});
     recorder_.ready(ready_);
     carry_out(outbox);
-    ready_ = {};
+    start_anew(ready_, ready_.replies, ready_.messages);
   }
 
   bool has_inputs() const override {
@@ -244,7 +244,8 @@ class CoreDriver final : public Driver {
   }
 
   void carry_out(Outbox& outbox) {
-    outbox.responses = std::exchange(refusals_, {});
+    for (auto& refusal : std::exchange(refusals_, {}))
+      outbox.responses.push_back(std::move(refusal));
     outbox.texts = std::exchange(refused_texts_, {});
     for (auto& reply : ready_.replies) {
       if (talk(reply, outbox)) continue;

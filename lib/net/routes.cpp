@@ -16,6 +16,7 @@ std::optional<std::uint32_t> hex_digit(char c) {
 
 /// None when an escape is malformed or stands for a zero byte.
 std::optional<std::string> percent_decoded(std::string_view text) {
+  if (!text.contains('%')) return std::string(text);
   std::string out;
   for (std::size_t i = 0; i < text.size(); ++i) {
     if (text[i] != '%') {

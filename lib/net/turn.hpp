@@ -17,13 +17,19 @@ namespace net {
 /// How often time-outs of connections are looked at; they are longer by up to this.
 inline constexpr std::chrono::milliseconds sweep_interval(100);
 
-/// Waits until something is there, or not at all, then takes what is there, up to a limit that
-/// keeps turns short.
-inline void take_what_is_there(boost::asio::io_context& io, bool wait) {
-  constexpr std::uint32_t max_turn_inputs = 1'024;
+/// How many events of the kernel a turn takes.
+inline constexpr std::uint32_t short_turn = 32;
+inline constexpr std::uint32_t long_turn = 1'024;
+
+/// Waits until something is there, or not at all, then takes what is there, up to a limit. False if
+/// more may be left.
+inline bool take_what_is_there(boost::asio::io_context& io, bool wait,
+                               std::uint32_t most = long_turn) {
   if (wait) io.run_one();
-  for (std::uint32_t taken = 0; taken < max_turn_inputs && io.poll_one() > 0; ++taken) {
+  for (std::uint32_t taken = 0; taken < most; ++taken) {
+    if (io.poll_one() == 0) return true;
   }
+  return false;
 }
 
 /// What was logged is kept together until here: see start_log().

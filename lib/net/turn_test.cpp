@@ -27,6 +27,16 @@ TEST(Turn, StaysShortHoweverMuchIsThere) {
   EXPECT_EQ(done, 1'024);
 }
 
+TEST(Turn, TellsWhetherAShortOneHasLeftSomething) {
+  boost::asio::io_context io(1);
+  int done = 0;
+  post_all(io, 40, done);
+  EXPECT_FALSE(take_what_is_there(io, false, short_turn));
+  EXPECT_EQ(done, 32);
+  EXPECT_TRUE(take_what_is_there(io, false, short_turn));
+  EXPECT_EQ(done, 40);
+}
+
 TEST(Turn, DoesNotWaitWhenThereIsSomethingElseToDo) {
   boost::asio::io_context io(1);
   boost::asio::steady_timer never(io, std::chrono::hours(1));

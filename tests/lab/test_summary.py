@@ -58,6 +58,12 @@ class Summary(unittest.TestCase):
         self.assertNotIn("never reached", shown)
         self.assertTrue(shown.endswith("\n0 passed, 1 failed, 0 skipped\n"))
 
+    def test_a_failure_is_not_hidden_by_the_tests_that_pass_after_it(self):
+        passed = "      Start 2: next\n2/99 Test #2: next ......   Passed    0.01 sec\n"
+        (self.root / "said").write_text("the reason of the failure\n" + passed * 98)
+        (self.root / "tools/lab/parts.txt").write_text("part long many tests\nrun cat said\nrun false\n")
+        self.assertIn("the reason of the failure", self.run_parts("long")[1])
+
     def test_what_cannot_run_is_named_with_the_reason(self):
         status, shown = self.run_parts("good", "absent")
         self.assertEqual(status, 0)

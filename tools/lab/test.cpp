@@ -156,8 +156,18 @@ std::string line_of(const Outcome& outcome) {
                      outcome.reason);
 }
 
+/// What ctest and Node say of tests that pass: after a failure there may be hundreds of such lines.
+bool tells_of_no_failure(std::string_view line) {
+  return line.contains("  Start ") || line.contains("   Passed ") || line.starts_with("✔");
+}
+
 void show_failure(const fs::path& log) {
-  for (const std::string& line : last_lines(log, 40)) show("    | " + printable(line) + "\n");
+  constexpr std::size_t most = 40;
+  std::vector<std::string> lines = last_lines(log, 10'000);
+  std::erase_if(lines, tells_of_no_failure);
+  for (std::size_t i = lines.size() - std::min(lines.size(), most); i < lines.size(); ++i) {
+    show("    | " + printable(lines[i]) + "\n");
+  }
   show("    All of it: " + log.string() + "\n");
 }
 

@@ -3,7 +3,6 @@
 That needs a network of the test's own (cut_inside.py runs in it), which root can make, and on most
 machines everybody. Where nobody can, one link is tried whose other end goes deaf."""
 
-import ctypes
 import socket
 import subprocess
 import sys
@@ -48,10 +47,9 @@ class Cut(RealTest):
 
 
 def go_deaf(link: socket.socket):
-    """The kernel drops each packet that comes for it."""
-    SO_ATTACH_FILTER, RETURN_NOTHING = 26, (ctypes.c_uint64 * 1)(0x06)
-    program = (ctypes.c_uint64 * 2)(1, ctypes.addressof(RETURN_NOTHING))
-    link.setsockopt(socket.SOL_SOCKET, SO_ATTACH_FILTER, bytes(program))
+    """The kernel drops each packet that comes for it: none has so long to live."""
+    IP_MINTTL = 21
+    link.setsockopt(socket.IPPROTO_IP, IP_MINTTL, 255)
 
 
 if __name__ == "__main__":

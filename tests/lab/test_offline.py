@@ -28,6 +28,13 @@ def leave_the_network():
 
 
 class Offline(LabTest):
+    def setUp(self):
+        super().setUp()
+        try:
+            self.offline("true")
+        except subprocess.SubprocessError:
+            self.skipTest("no network of its own can be made here, as in a container without privileges")
+
     def offline(self, script: str) -> subprocess.CompletedProcess:
         return subprocess.run(
             ["bash", "-euc", script],

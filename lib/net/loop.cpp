@@ -160,12 +160,13 @@ std::expected<void, std::string> Loop::Impl::run() {
 }
 
 /// After a short turn the peers work on the first requests while this node reads the next. A long
-/// one is better where its writes share a sync, and before a time-out, which an unread heartbeat
-/// may call off.
+/// one is better where its writes share a sync or its pushes a packet, and before a time-out, which
+/// an unread heartbeat may call off.
 void Loop::Impl::take_inputs() {
   if (take_what_is_there(io_, !has_something_to_do(), short_turn)) return;
   const bool is_writing = now() < wrote_at_ + std::chrono::milliseconds(100);
-  if (!peers_.has_peers() || is_writing || is_due(driver_.next_timeout())) {
+  const bool shares_work = is_writing || web_sockets_.size() > 0;
+  if (!peers_.has_peers() || shares_work || is_due(driver_.next_timeout())) {
     take_what_is_there(io_, false, long_turn - short_turn);
   }
 }

@@ -193,9 +193,7 @@ TEST(PeerLinks, ConnectAgainWhenNothingIsConfirmed) {
   options.peer_limits.answer_timeout_ms = 50;
   TestNode speaker(options, peer(2, port.number()));
   auto links = links_to(port);
-  if (!links.at(core::Lane::control).socket().go_deaf()) {
-    GTEST_SKIP() << "the kernel lets this process drop no packets";
-  }
+  ASSERT_TRUE(links.at(core::Lane::control).socket().go_deaf());
   ask(speaker.port(), "/tell/unheard");
   FrameSocket again(port.accept());
   EXPECT_EQ(again.hello().lane, core::Lane::control);

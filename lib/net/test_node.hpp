@@ -4,7 +4,6 @@
 
 #include <arpa/inet.h>
 #include <gtest/gtest.h>
-#include <linux/filter.h>
 #include <netinet/in.h>
 #include <poll.h>
 #include <sys/socket.h>
@@ -137,11 +136,10 @@ class RawSocket {
   }
 
   /// From now on the kernel drops every packet for this socket, as if the network were cut.
-  /// False in a container whose processes may not ask for that.
+  /// None has so long to live; unlike a filter, this needs no privilege.
   bool go_deaf() {
-    sock_filter drop_all = BPF_STMT(BPF_RET | BPF_K, 0);
-    const sock_fprog filter{1, &drop_all};
-    return ::setsockopt(descriptor_, SOL_SOCKET, SO_ATTACH_FILTER, &filter, sizeof filter) == 0;
+    const int hops = 255;
+    return ::setsockopt(descriptor_, IPPROTO_IP, IP_MINTTL, &hops, sizeof hops) == 0;
   }
 
   /// Whether something has come, or comes within so many milliseconds.

@@ -41,6 +41,8 @@ class Step:
     shows: list[tuple[str, ...]] = field(default_factory=list)  # which lines; none: all of them
     status: int = 0
     cut: bool = False  # long lines are cut, not folded
+    hide: bool = False  # only the command is shown
+    interrupt_s: float | None = None  # it must still run after this long, and then gets Ctrl-C
 
 
 @dataclass
@@ -101,7 +103,7 @@ def _add(capture: Capture, word: str, rest: str) -> None:
             capture.steps.append(Step(word, command, _compiled(pattern)))
         case "unseen" | "run" | "print" | "after" if rest:
             capture.steps.append(Step(word, rest))
-        case "first" | "last" | "lines" | "once" | "between" | "cut" | "exit":
+        case "first" | "last" | "lines" | "once" | "between" | "cut" | "exit" | "hide" | "interrupt":
             _show(capture, word, rest)
         case _:
             raise ValueError(f"{word} {rest}: not understood")
@@ -117,6 +119,10 @@ def _show(capture: Capture, word: str, rest: str) -> None:
             step.status = int(rest)
         case "cut":
             step.cut = True
+        case "hide":
+            step.hide = True
+        case "interrupt":
+            step.interrupt_s = float(rest)
         case "first" | "last":
             step.shows.append((word, str(int(rest))))
         case "between":

@@ -20,6 +20,7 @@ from .problem import Problem
 
 WIDTH = captures.TRANSCRIPT_WIDTH  # a longer line is folded, as a terminal would, or cut
 COMMAND_TAKES_AT_MOST_S = 1800  # a program that hangs must not hang the whole of ./lab test
+UNTIL_TIMEOUT_S = 90  # an `until` waits for a running system, never for a build
 ASK_AGAIN_S = 0.2
 PORTS_OF_A_SYSTEM = 20
 SYSTEMS = "tools/lab/systems.txt"
@@ -144,10 +145,10 @@ def _end(part: str) -> list[str]:
 
 
 def _shown(place: Place, capture: Capture, step: Step) -> list[str]:
-    status, output = _command(place, step.text)
+    status, output = _command(place, step.text, interrupt_s=step.interrupt_s)
     _expect(step, status, output)
     try:
-        chosen = captures.chosen(output, step.shows)
+        chosen = [] if step.hide else captures.chosen(output, step.shows)
     except ValueError as error:
         raise Failed(f"{step.text}: {error}") from error
     lines = f"{captures.PROMPT}{step.text}".split("\n") if step.kind == "run" else []
@@ -180,17 +181,32 @@ def _expect(step: Step, status: int, output: list[str]) -> None:
 
 def _until(place: Place, step: Step) -> list[str]:
     """Asks again and again until the output has the pattern. It shows nothing."""
-    give_up = time.monotonic() + COMMAND_TAKES_AT_MOST_S
+    give_up = time.monotonic() + UNTIL_TIMEOUT_S
     while True:
-        _, output = _command(place, step.text)
+        _, output = _command(place, step.text, UNTIL_TIMEOUT_S)
         if re.search(step.pattern, "\n".join(output)):
             return []
         if time.monotonic() > give_up:
-            raise Failed(f"{step.text} never said {step.pattern}")
+            raise Failed(
+                f"{step.text} did not print {step.pattern} within {UNTIL_TIMEOUT_S} s; "
+                f"its last lines: {output[-3:]}"
+            )
         time.sleep(ASK_AGAIN_S)
 
 
-def _command(place: Place, command: str) -> tuple[int, list[str]]:
+def _interrupted(running: subprocess.Popen[bytes], after_s: float) -> bool:
+    """Presses Ctrl-C after that time. False if the command has exited by itself."""
+    try:
+        running.wait(after_s)
+    except subprocess.TimeoutExpired:
+        os.killpg(running.pid, signal.SIGINT)
+        return True
+    return False
+
+
+def _command(
+    place: Place, command: str, timeout_s: float | None = None, interrupt_s: float | None = None
+) -> tuple[int, list[str]]:
     """Its exit status and its lines. What it leaves running may hold its output open."""
     with tempfile.TemporaryFile() as file:
         running = subprocess.Popen(
@@ -201,9 +217,12 @@ def _command(place: Place, command: str) -> tuple[int, list[str]]:
             stdout=file,
             stderr=subprocess.STDOUT,
             start_new_session=True,
+            # A shell's background job inherits an ignored SIGINT.
+            preexec_fn=lambda: signal.signal(signal.SIGINT, signal.SIG_DFL),
         )
         try:
-            status = running.wait(COMMAND_TAKES_AT_MOST_S)
+            interrupted = interrupt_s is not None and _interrupted(running, interrupt_s)
+            status = running.wait(timeout_s or COMMAND_TAKES_AT_MOST_S)
         except BaseException as broken:  # also Ctrl-C, which a session of its own does not hear
             os.killpg(running.pid, signal.SIGKILL)
             running.wait()
@@ -212,6 +231,10 @@ def _command(place: Place, command: str) -> tuple[int, list[str]]:
             raise
         file.seek(0)
         output = file.read().decode("utf-8", errors="replace")
+    if interrupt_s is not None and not interrupted:
+        raise Failed(f"{command} exited with {status} before Ctrl-C: {output[-200:]}")
+    if interrupted and status in (-signal.SIGINT, 128 + signal.SIGINT):
+        status = 0
     return status, [line.rstrip() for line in place.as_told(output).splitlines()]
 
 

@@ -2,6 +2,7 @@
 
 import os
 import subprocess
+from unittest import mock
 
 from book_check import captures, capturing
 
@@ -149,6 +150,23 @@ class Capturing(SampleChapter):
         count = f"{self.root}/count"
         text = self.text(f"until echo x >>{count}; wc -l <{count} => ^3\nprint wc -l <{count}\n")
         self.assertEqual(text, "3\n")
+
+    def test_an_until_has_its_own_timeout_and_shows_the_last_output(self):
+        with (
+            mock.patch.object(capturing, "UNTIL_TIMEOUT_S", 2),
+            self.assertRaisesRegex(capturing.Failed, "did not print leader .*follower"),
+        ):
+            self.text("until echo follower => leader\nrun true\n")
+
+    def test_hidden_output_still_has_its_exit_status_checked(self):
+        self.assertEqual(self.text("run seq 3\nhide\n"), "$ seq 3\n")
+        with self.assertRaises(capturing.Failed):
+            self.text("run false\nhide\n")
+
+    def test_a_command_to_interrupt_must_still_be_running(self):
+        self.assertEqual(self.text("run sleep 1000\ninterrupt 0.5\n"), "$ sleep 1000\n")
+        with self.assertRaisesRegex(capturing.Failed, "before Ctrl-C"):
+            self.text("run true\ninterrupt 60\n")
 
     def test_what_a_command_leaves_running_is_not_waited_for(self):
         self.assertEqual(

@@ -68,7 +68,8 @@
         if (box.tabIndex === 0 && event.key.startsWith('Arrow')) event.stopPropagation();
       }),
     );
-    new ResizeObserver(update).observe(document.querySelector('main'));
+    const sizes = new ResizeObserver(update); // also fires when a tab or a fold reveals a box
+    for (const box of boxes) sizes.observe(box);
     document.fonts.ready.then(update);
   }
 })();

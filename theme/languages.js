@@ -1,0 +1,123 @@
+// C++ / Python / TypeScript tabs. One choice applies to the whole book: the browser remembers it, and
+// commands that start an exercise get the matching --in. CONTRIBUTING.md shows the markup.
+(() => {
+  const KEY = 'course-language';
+  const LABELS = { cpp: 'C++', python: 'Python', typescript: 'TypeScript' };
+  const LANGUAGES = Object.keys(LABELS);
+  // The exercises that exist in all three languages. A browser test compares this with exercises/.
+  const TRANSLATED = ['worker-dies', 'late-worker', 'retry'];
+  const START = /\.\/lab exercise (?:start|reset) ([\w-]+)(?![\w-]|.* --in\b)/g;
+
+  const flags = [...document.querySelectorAll('main code')].flatMap(addFlags);
+  const transcripts = new Set(flags.map((flag) => flag.closest('main > pre')).filter(Boolean));
+  const listings = Array.from(document.querySelectorAll('main .tabs'), listingPanels);
+  const groups = [...listings, ...Array.from(transcripts, commandPanel)].map(addTabs);
+  show(remembered());
+  addEventListener('storage', () => show(remembered())); // chosen in another window
+
+  /** Puts an empty span, for --in, after the exercise's name in each command that accepts it. */
+  function addFlags(code) {
+    const commands = [...code.textContent.matchAll(START)].filter(([, name]) => TRANSLATED.includes(name));
+    return commands.map((command) => {
+      // The highlighter may have split the command into several text nodes.
+      const texts = document.createTreeWalker(code, NodeFilter.SHOW_TEXT);
+      let offset = command.index + command[0].length;
+      while (offset > texts.nextNode().length) offset -= texts.currentNode.length;
+      const flag = document.createElement('span');
+      texts.currentNode.splitText(offset).before(flag);
+      return flag;
+    });
+  }
+
+  /** A <details> named after a language becomes its panel; everything else is the C++ panel. */
+  function listingPanels(box) {
+    const panels = {};
+    for (const child of [...box.children]) {
+      const summary = child.querySelector(':scope > summary');
+      const named = LANGUAGES.find((language) => LABELS[language] === summary?.textContent);
+      const language = named ?? 'cpp';
+      if (named) summary.remove();
+      panels[language] ??= document.createElement('div');
+      panels[language].append(...(named ? child.childNodes : [child]));
+    }
+    box.replaceChildren(...Object.values(panels));
+    return { box, panels };
+  }
+
+  /** A transcript is one panel that all languages share, since only its flag differs. */
+  function commandPanel(transcript) {
+    const box = document.createElement('div');
+    const panel = document.createElement('div');
+    box.className = 'tabs';
+    transcript.replaceWith(box);
+    box.append(panel);
+    panel.append(transcript);
+    return { box, panels: Object.fromEntries(LANGUAGES.map((language) => [language, panel])) };
+  }
+
+  function addTabs({ box, panels }, number) {
+    const list = document.createElement('div');
+    list.setAttribute('role', 'tablist');
+    list.setAttribute('aria-label', 'Programming language');
+    list.addEventListener('keydown', moveFocus);
+    box.prepend(list);
+    return Object.entries(panels).map(([language, panel]) => {
+      const tab = document.createElement('button');
+      tab.type = 'button';
+      tab.id = `tab-${number}-${language}`;
+      tab.textContent = LABELS[language];
+      panel.id ||= `${tab.id}-panel`;
+      panel.tabIndex = 0;
+      panel.setAttribute('role', 'tabpanel');
+      tab.setAttribute('role', 'tab');
+      tab.setAttribute('aria-controls', panel.id);
+      tab.addEventListener('click', () => choose(language, tab));
+      list.append(tab);
+      return { language, tab, panel };
+    });
+  }
+
+  function moveFocus(event) {
+    const tabs = [...event.currentTarget.children];
+    const at = tabs.indexOf(event.target);
+    const to = { ArrowLeft: at - 1, ArrowRight: (at + 1) % tabs.length, Home: 0, End: -1 }[event.key];
+    if (to === undefined || event.altKey || event.ctrlKey || event.metaKey) return;
+    event.preventDefault();
+    event.stopPropagation(); // mdBook would turn the page
+    tabs.at(to).focus();
+    tabs.at(to).click();
+  }
+
+  function choose(language, tab) {
+    // Listings further up change height, so scroll to keep this tab where it was.
+    const top = tab.getBoundingClientRect().top;
+    show(language);
+    scrollBy(0, tab.getBoundingClientRect().top - top);
+    try {
+      localStorage.setItem(KEY, language);
+    } catch {
+      // Without storage, the choice lasts until the reader leaves the page.
+    }
+  }
+
+  function remembered() {
+    try {
+      return LANGUAGES.find((language) => language === localStorage.getItem(KEY)) ?? 'cpp';
+    } catch {
+      return 'cpp';
+    }
+  }
+
+  function show(language) {
+    for (const flag of flags) flag.textContent = language === 'cpp' ? '' : ` --in ${language}`;
+    for (const group of groups) {
+      const selected = group.find((one) => one.language === language) ?? group[0];
+      selected.panel.setAttribute('aria-labelledby', selected.tab.id);
+      for (const { tab, panel } of group) {
+        tab.setAttribute('aria-selected', String(tab === selected.tab));
+        tab.tabIndex = tab === selected.tab ? 0 : -1;
+        panel.hidden = panel !== selected.panel;
+      }
+    }
+  }
+})();

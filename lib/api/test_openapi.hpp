@@ -39,7 +39,9 @@ inline std::vector<std::string> described_routes(std::string_view yaml) {
 
 /// Those of an Api, in order, with what the host answers itself.
 inline std::vector<std::string> served_routes(std::vector<std::string> of_api) {
-  for (const char* route : {"GET /health", "GET /metrics", "GET /state"}) of_api.push_back(route);
+  for (const char* route : {"GET /health", "GET /metrics", "GET /ready", "GET /state"}) {
+    of_api.push_back(route);
+  }
   std::ranges::sort(of_api);
   return of_api;
 }

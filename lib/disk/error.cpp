@@ -49,7 +49,10 @@ Error damage(std::string_view file, std::uint64_t offset, core::WriteSeq seq,
   if (seq.value > 0) text += " (write " + std::to_string(seq.value) + ")";
   text += ": ";
   text += what;
-  text += ". Restore the data folder from a copy, or move it away to start with nothing";
+  text +=
+      ". Move the data folder aside and keep it. Do not restore an old backup on a single node of "
+      "a cluster: the node would forget votes and writes that it acknowledged. Follow 'Backup and "
+      "restore' in this system's README";
   return Error{.kind = ErrorKind::damaged,
                .what = std::move(text),
                .file = std::string(file),

@@ -19,7 +19,9 @@ lab_library(
           peer_links.cpp
           peer_list.cpp
           program.cpp
+          readiness.cpp
           recorder.cpp
+          request_checks.cpp
           routes.cpp
           text.cpp
           web_sockets.cpp

@@ -74,6 +74,9 @@ void start_anew(Whole& whole, std::vector<A>& answers, std::vector<B>& messages)
   messages.clear();
 }
 
+/// Why a node cannot serve: a snake_case reason for programs, and a sentence for people.
+using NotReady = std::pair<std::string, std::string>;
+
 /// A core and its Api as the loop sees them. The on_ calls of a turn come first, then one turn().
 class Driver {
  public:
@@ -101,6 +104,10 @@ class Driver {
 
   /// The core as JSON, for /state.
   virtual std::string state() const = 0;
+  /// The system's own reason why it cannot serve, for /ready.
+  virtual std::optional<NotReady> not_ready() const = 0;
+  /// Whether the system evaluates `header` on this write: see check_write_headers().
+  virtual bool honors(const HttpRequest& http, std::string_view header) const = 0;
 };
 
 }  // namespace net

@@ -1,6 +1,9 @@
 #include "net/guard.hpp"
 
+#include <spdlog/spdlog.h>
+
 #include <algorithm>
+#include <chrono>
 #include <utility>
 
 namespace net {
@@ -19,6 +22,15 @@ HttpResponse preflight_passed() {
           {{"Access-Control-Allow-Methods", "*"},
            {"Access-Control-Allow-Headers", "*"},
            {"Access-Control-Max-Age", "600"}}};
+}
+
+/// Quotes the origin only if it is well-formed, because the text also goes to the log.
+std::string origin_mismatch(std::string_view origin, const HostPort& host) {
+  if (!parse_origin(origin)) return "The Origin header is not an http or https origin.";
+  return "Origin " + std::string(origin) + " does not match Host " + to_text(host) +
+         ". A proxy must forward the Host header with its port (nginx: proxy_set_header Host "
+         "$http_host). If you trust that page, start the node with --allow-origin " +
+         std::string(origin) + ".";
 }
 
 }  // namespace
@@ -54,22 +66,31 @@ std::string_view RequestGuard::named_origin(const HttpRequest& request) const {
   return named ? origin : std::string_view();
 }
 
-std::optional<HttpResponse> RequestGuard::check(const HttpRequest& request) const {
+/// Also logs the cause, because a browser hides the response to a failed WebSocket handshake.
+HttpResponse RequestGuard::reject(unsigned status, const std::string& detail) {
+  const SteadyTime now = std::chrono::steady_clock::now();
+  if (SteadyTime& quiet_until = quiet_until_[status]; now >= quiet_until) {
+    spdlog::warn("rejected a request with {}: {}", status, detail);
+    quiet_until = now + std::chrono::minutes(1);
+  }
+  return problem(status, detail);
+}
+
+std::optional<HttpResponse> RequestGuard::check(const HttpRequest& request) {
   const auto hosts = std::ranges::count_if(
       request.headers, [](const HttpHeader& header) { return same_name(header.name, "host"); });
   if (hosts != 1) return problem(400, "Send one Host header.");
   const auto host = parse_host(request.header("host"));
   if (!host || !known(host->host)) {
-    return problem(
-        421, "This node is not known by that Host. Start it with --allow-host to change that.");
+    const std::string name = host ? host->host : "NAME";
+    return reject(421,
+                  "This node does not accept that Host header. To allow it, start the node with "
+                  "--allow-host " +
+                      name + ".");
   }
   const std::string_view origin = request.header("origin");
   if (origin.empty() || served_here(origin, *host)) return std::nullopt;
-  if (named_origin(request).empty()) {
-    return problem(403,
-                   "Pages of that Origin may not talk to this node. Start it with --allow-origin "
-                   "to change that.");
-  }
+  if (named_origin(request).empty()) return reject(403, origin_mismatch(origin, *host));
   if (is_preflight(request)) return preflight_passed();
   return std::nullopt;
 }

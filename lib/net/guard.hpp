@@ -8,12 +8,14 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "net/address.hpp"
+#include "net/clocks.hpp"
 #include "net/http.hpp"
 #include "net/options.hpp"
 
@@ -26,18 +28,20 @@ class RequestGuard {
   void set_port(std::uint16_t port) { port_ = port; }
 
   /// What to answer at once; none when the request may pass.
-  std::optional<HttpResponse> check(const HttpRequest& request) const;
+  std::optional<HttpResponse> check(const HttpRequest& request);
 
   /// The origin, if it is one of --allow-origin; its browser has to find it in the answer.
   std::string_view named_origin(const HttpRequest& request) const;
 
  private:
+  HttpResponse reject(unsigned status, const std::string& detail);
   bool known(std::string_view host) const;
   bool served_here(std::string_view origin, const HostPort& host) const;
 
   std::vector<std::string> hosts_;
   std::vector<std::string> origins_;
   std::uint16_t port_ = 0;
+  std::map<unsigned, SteadyTime> quiet_until_;  // by status: limits the rate of log lines
 };
 
 /// The response to a GET; 405 to anything else.

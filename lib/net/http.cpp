@@ -23,6 +23,14 @@ std::string_view HttpRequest::header(std::string_view name) const {
   return find_header(headers, name);
 }
 
+std::string HttpRequest::header_list(std::string_view name) const {
+  std::string list;
+  for (const HttpHeader& line : headers) {
+    if (same_name(line.name, name)) list += (list.empty() ? "" : ", ") + line.value;
+  }
+  return list;
+}
+
 std::string_view HttpResponse::header(std::string_view name) const {
   return find_header(headers, name);
 }

@@ -28,6 +28,8 @@ struct HttpRequest {
   /// The value of the first header of that name, whatever its letters' case; empty if there is
   /// none.
   std::string_view header(std::string_view name) const;
+  /// The values of all headers of that name, joined by ", ": a list may span several lines.
+  std::string header_list(std::string_view name) const;
 };
 
 struct HttpResponse {

@@ -143,7 +143,8 @@ void HttpSession::accept_request() {
                     keep_alive,
                     std::nullopt,
                     {},
-                    message.version() < 11});
+                    message.version() < 11,
+                    request_since_});
   if (!keep_alive) stop_reading_ = true;
   sink_.on_request(*this, request, to_request(std::move(message)));
 }
@@ -164,7 +165,7 @@ void HttpSession::refuse(std::uint32_t status, std::string_view detail) {
   stop_reading_ = true;
   parser_.reset();
   const core::RequestId request{++last_request_};
-  slots_.push_back({request, false, false, std::nullopt, {}, false});
+  slots_.push_back({request, false, false, std::nullopt, {}, false, sink_.now()});
   respond(request, problem(status, detail));
 }
 
@@ -310,6 +311,16 @@ void HttpSession::check_deadline(SteadyTime now) {
   }
 }
 
+std::size_t HttpSession::expire_requests(SteadyTime cutoff, std::string_view cause) {
+  if (closed_ || slots_.empty() || slots_.front().received_at >= cutoff) return 0;
+  const std::size_t expired = unanswered();
+  stop_reading_ = true;
+  respond_to_all(problem(504, std::string(cause) + " The request may or may not take effect.",
+                         {{"reason", "unknown"}, {"outcome", "unknown"}}));
+  close_after_write_ = true;
+  return expired;
+}
+
 void HttpSession::resume() {
   request_since_ = sink_.now();  // what is late is late because it was not read
   if (!closed_ && !draining_) parse();
@@ -328,6 +339,7 @@ void HttpSession::shut_down() {
 
 std::optional<boost::asio::ip::tcp::socket> HttpSession::hand_over() {
   if (closed_ || slots_.size() != 1 || !writer_.empty() || in_.size() != 0) return std::nullopt;
+  if (slots_.front().head || slots_.front().is_old) return std::nullopt;
   closed_ = true;
   return std::move(socket_);
 }

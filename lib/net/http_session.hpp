@@ -63,6 +63,9 @@ class HttpSession : public std::enable_shared_from_this<HttpSession> {
   void flush();
   /// Closes when something has taken too long.
   void check_deadline(SteadyTime now);
+  /// If a request has waited since before `cutoff`, responds 504 to all that wait, and closes so
+  /// that the core forgets them. Returns how many there were.
+  std::size_t expire_requests(SteadyTime cutoff, std::string_view cause);
   /// Reads on after takes_requests() was false.
   void resume();
   /// Reads no more requests; closes once those under way are answered.
@@ -70,7 +73,7 @@ class HttpSession : public std::enable_shared_from_this<HttpSession> {
   void close();
 
   /// The connection, which is to be something else from now on. None while anything else is under
-  /// way on it.
+  /// way on it, or if the request was HEAD or HTTP/1.0.
   std::optional<boost::asio::ip::tcp::socket> hand_over();
 
   /// Requests without a response.
@@ -87,6 +90,7 @@ class HttpSession : public std::enable_shared_from_this<HttpSession> {
     std::optional<std::string> response;
     std::string reader;   // the origin of let_read()
     bool is_old = false;  // HTTP/1.0: keeps the connection only if it is told so
+    SteadyTime received_at;
   };
 
   void read();

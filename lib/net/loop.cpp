@@ -18,6 +18,8 @@
 #include "net/metrics.hpp"
 #include "net/peer_links.hpp"
 #include "net/port.hpp"
+#include "net/readiness.hpp"
+#include "net/request_checks.hpp"
 #include "net/turn.hpp"
 #include "net/web_sockets.hpp"
 
@@ -25,6 +27,15 @@ namespace net {
 
 using boost::asio::ip::tcp;
 using Error = boost::system::error_code;
+
+namespace {
+
+NotReady disk_stalled() {
+  return {"disk_stalled",
+          "The disk is stalled: writes are not finishing. Check the storage device."};
+}
+
+}  // namespace
 
 class Loop::Impl final : public HttpSink {
  public:
@@ -36,7 +47,8 @@ class Loop::Impl final : public HttpSink {
         signals_(io_),
         timeout_(io_),
         sweep_(io_),
-        web_sockets_(options_.socket_limits, driver, [this] { return takes_requests(); }),
+        web_sockets_(options_.socket_limits, driver, metrics_,
+                     [this] { return !is_disk_behind(); }),
         peers_(io_, options_, driver),
         lab_(io_, options.lab_limits, [this](std::string_view order) { return on_order(order); }) {
     if (!store) return;
@@ -74,7 +86,7 @@ class Loop::Impl final : public HttpSink {
     driver_.on_backlog(session.id(), bytes, full);
   }
   void on_dirty(HttpSession& session) override { dirty_.push_back(session.shared_from_this()); }
-  bool takes_requests() const override { return unsynced_bytes_ <= options_.max_unsynced_bytes; }
+  bool takes_requests() const override { return !is_disk_behind() || is_disk_stalled_; }
   SteadyTime now() const override { return std::chrono::steady_clock::now(); }
 
  private:
@@ -90,8 +102,15 @@ class Loop::Impl final : public HttpSink {
   void on_accepted(tcp::socket socket);
   std::string on_order(std::string_view order);
   std::optional<HttpResponse> own_answer(const HttpRequest& http);
-  bool become_web_socket(HttpSession& session, const HttpRequest& http);
+  bool become_web_socket(HttpSession& session, core::RequestId request, const HttpRequest& http);
   std::size_t connections() const { return sessions_.size() + web_sockets_.size(); }
+  bool is_disk_behind() const { return unsynced_bytes_ > options_.max_unsynced_bytes; }
+  bool is_disk_silent_for(std::uint32_t limit_ms) const {
+    return writes_under_way_ > 0 && now() - disk_busy_since_ > std::chrono::milliseconds(limit_ms);
+  }
+  std::optional<NotReady> not_ready() const;
+  void detect_disk_stall();
+  void expire_requests();
   void sweep();
   bool has_something_to_do() const {
     return driver_.has_inputs() || is_due(driver_.next_timeout());
@@ -111,6 +130,7 @@ class Loop::Impl final : public HttpSink {
   const NodeOptions options_;
   Driver& driver_;
   RequestGuard guard_;
+  Metrics metrics_;
   boost::asio::io_context io_{1};
   Port port_;
   boost::asio::signal_set signals_;
@@ -129,9 +149,11 @@ class Loop::Impl final : public HttpSink {
   std::uint64_t writes_under_way_ = 0;
   std::uint64_t unsynced_bytes_ = 0;
   SteadyTime wrote_at_;
+  SteadyTime disk_busy_since_;  // without finishing a write
+  bool is_disk_stalled_ = false;
   bool has_room_ = true;  // the disk
   Outbox outbox_;
-  Metrics metrics_;
+  ReadinessLog readiness_log_;
   std::optional<SteadyTime> end_by_;        // set once the loop is to stop
   std::optional<std::string> disk_failed_;  // why
 };
@@ -142,6 +164,8 @@ std::expected<void, std::string> Loop::Impl::run() {
   signals_.async_wait([this](Error error, int) {
     if (!error) begin_shut_down();
   });
+  turn();  // starts the core, before anything asks about its state
+  flush();
   port_.accept();
   sweep();
   flush_log();
@@ -203,6 +227,7 @@ void Loop::Impl::write_to_disk() {
   metrics_.disk_writes += outbox_.writes.size();
   if (disk_) {
     if (!outbox_.writes.empty()) wrote_at_ = now();
+    if (writes_under_way_ == 0) disk_busy_since_ = wrote_at_;
     writes_under_way_ += outbox_.writes.size();
     for (const disk::RawWrite& write : outbox_.writes) unsynced_bytes_ += size_of(write);
     return disk_->submit(std::move(outbox_.writes), std::move(outbox_.loads));
@@ -223,9 +248,13 @@ void Loop::Impl::collect_from_disk() {
   if (done.failed) disk_failed_ = done.failed->what;
   metrics_.disk_syncs += done.syncs;
   writes_under_way_ -= done.writes;
-  const bool took = takes_requests();
+  if (done.writes > 0) {
+    disk_busy_since_ = now();
+    is_disk_stalled_ = false;
+  }
+  const bool was_behind = is_disk_behind();
   unsynced_bytes_ -= done.bytes;
-  if (!took && takes_requests()) {
+  if (was_behind && !is_disk_behind()) {
     for_each_session([](HttpSession& session) { session.resume(); });
     web_sockets_.resume();
   }
@@ -287,11 +316,16 @@ std::optional<HttpResponse> Loop::Impl::own_answer(const HttpRequest& http) {
     return only_get(http, "application/json", ObjectText().text("status", status).take() + "\n");
   }
   if (http.path == "/state") return only_get(http, "application/json", driver_.state());
-  if (http.path != "/metrics") return std::nullopt;
+  if (http.path == "/ready") return readiness_response(http, not_ready());
+  if (http.path != "/metrics") {
+    if (is_disk_behind()) return unavailable(disk_stalled());
+    return check_write_headers(http, driver_);
+  }
+  metrics_.open_web_sockets = web_sockets_.size();
   metrics_.open_connections = connections();
   metrics_.open_requests = open_requests_;
   return only_get(http, "text/plain; version=0.0.4",
-                  metrics_.text() + peer_metrics(peers_.counts()));
+                  metrics_.text() + readiness_metrics(not_ready()) + peer_metrics(peers_.counts()));
 }
 
 void Loop::Impl::on_request(HttpSession& session, core::RequestId request, HttpRequest http) {
@@ -303,18 +337,25 @@ void Loop::Impl::on_request(HttpSession& session, core::RequestId request, HttpR
     session.respond(request, *answer);
     return;
   }
-  if (become_web_socket(session, http)) return;
+  if (become_web_socket(session, request, http)) return;
   ++open_requests_;
   driver_.on_http(session.id(), request, std::move(http));
 }
 
 /// Whether the request asks for it, at a path that has one.
-bool Loop::Impl::become_web_socket(HttpSession& session, const HttpRequest& http) {
-  if (!same_name(http.header("upgrade"), "websocket")) return false;
+bool Loop::Impl::become_web_socket(HttpSession& session, core::RequestId request,
+                                   const HttpRequest& http) {
+  if (http.method != "GET" || !same_name(http.header("upgrade"), "websocket")) return false;
   const bool echoes = options_.lab && http.path == "/echo";
   const auto subprotocol = driver_.subprotocol(http);
-  auto socket = echoes || subprotocol ? session.hand_over() : std::nullopt;
+  if (!echoes && !subprotocol) return false;
+  if (const auto rejected = check_handshake(http)) {
+    session.respond(request, *rejected);
+    return true;
+  }
+  auto socket = session.hand_over();
   if (!socket) return false;
+  metrics_.count_response(101);
   const core::SessionId id = session.id();
   sessions_.erase(id);
   if (echoes) {
@@ -331,8 +372,38 @@ void Loop::Impl::on_session_closed(HttpSession& session) {
   sessions_.erase(session.id());
 }
 
+std::optional<NotReady> Loop::Impl::not_ready() const {
+  if (is_disk_stalled_) return disk_stalled();
+  if (!has_room_) return NotReady{"disk_full", "The disk is full. Free some space on it."};
+  return driver_.not_ready();
+}
+
+/// Backpressure would leave requests unread for as long as a stall lasts, so they are read again
+/// and rejected.
+void Loop::Impl::detect_disk_stall() {
+  if (is_disk_stalled_ || !is_disk_silent_for(options_.disk_stall_ms)) return;
+  is_disk_stalled_ = true;
+  if (is_disk_behind()) for_each_session([](HttpSession& session) { session.resume(); });
+}
+
+void Loop::Impl::expire_requests() {
+  const HttpLimits& limits = options_.http_limits;
+  const bool is_stalled = is_disk_silent_for(limits.stalled_response_timeout_ms);
+  const SteadyTime cutoff =
+      now() - std::chrono::milliseconds(is_stalled ? limits.stalled_response_timeout_ms
+                                                   : limits.response_timeout_ms);
+  const std::string_view cause =
+      is_stalled ? "Timed out because the disk is stalled." : "Timed out waiting for a result.";
+  for_each_session(
+      [&](HttpSession& session) { open_requests_ -= session.expire_requests(cutoff, cause); });
+}
+
 void Loop::Impl::sweep() {
   const SteadyTime at = now();
+  if (disk_) collect_from_disk();  // a process that was paused must not blame its disk
+  detect_disk_stall();
+  expire_requests();
+  readiness_log_.observe(not_ready(), at);
   for_each_session([at](HttpSession& session) { session.check_deadline(at); });
   web_sockets_.check_deadlines(at);
   peers_.check_deadlines(at);

@@ -18,10 +18,17 @@ struct Metrics {
   std::uint64_t disk_syncs = 0;
   std::uint64_t open_connections = 0;
   std::uint64_t open_requests = 0;
+  std::uint64_t open_web_sockets = 0;
+  std::uint64_t web_socket_received = 0;  // messages
+  std::uint64_t web_socket_sent = 0;
 
   void count_response(std::uint32_t status) { ++responses[status / 100 < 6 ? status / 100 : 5]; }
   std::string text() const;
 };
+
+/// The HELP and TYPE lines alone, for a metric with labels.
+void append_metric_head(std::string& out, std::string_view name, std::string_view type,
+                        std::string_view help);
 
 /// One metric: its help, its type and its value.
 void append_metric(std::string& out, std::string_view name, std::string_view type,

@@ -32,7 +32,14 @@
 //     std::string text(const Result& result) const;
 //     std::string text(const Event& event) const;
 //
-// /health, /metrics and /state are answered here and never reach the Api.
+// Any Api may add these:
+//
+//     // Why the core cannot serve now. Called ten times a second. The host checks the disk itself.
+//     std::optional<NotReady> not_ready(const Core& core) const;
+//     // Whether it evaluates a header such as "If-Match" on this write. If not, the host sends 400.
+//     bool honors(const HttpRequest& request, std::string_view header) const;
+//
+// /health, /ready, /metrics and /state are answered here and never reach the Api.
 #pragma once
 
 #include <concepts>
@@ -217,6 +224,16 @@ class CoreDriver final : public Driver {
   std::optional<core::Instant> next_timeout() const override { return core_.next_timeout(); }
   std::string state() const override { return api_.state(core_); }
 
+  std::optional<NotReady> not_ready() const override {
+    if constexpr (requires { api_.not_ready(core_); }) return api_.not_ready(core_);
+    return std::nullopt;
+  }
+
+  bool honors(const HttpRequest& http, std::string_view header) const override {
+    if constexpr (requires { api_.honors(http, header); }) return api_.honors(http, header);
+    return false;
+  }
+
  private:
   static constexpr bool looks = LookingApi<Api, Core>;
   static constexpr bool talks = TalkingApi<Api, Core>;
@@ -315,6 +332,9 @@ class Node {
   static std::expected<std::unique_ptr<Node>, std::string> open(const typename P::Config& config,
                                                                 NodeOptions options, Api api) {
     if (auto fits = fit_into_open_files(options); !fits) return std::unexpected(fits.error());
+    if constexpr (requires { config.request_timeout_ms; }) {
+      options.http_limits.response_timeout_ms += config.request_timeout_ms;
+    }
     auto folder = open_folder(options);
     if (!folder) return std::unexpected(std::move(folder).error());
     auto recovered = disk::from_raw<P>(folder->recovered);

@@ -125,6 +125,7 @@ TEST_F(NodeOnSlowDisk, AnswersNothingBeforeItIsDurable) {
 
 TEST_F(NodeOnSlowDisk, ReadsNoMoreRequestsWhileTooMuchWaitsForTheDisk) {
   options_.max_unsynced_bytes = 1'000;
+  options_.disk_stall_ms = 3'600'000;
   TestNode node(options_);
   RawSocket other(node.port());
   slow_ = true;
@@ -137,6 +138,28 @@ TEST_F(NodeOnSlowDisk, ReadsNoMoreRequestsWhileTooMuchWaitsForTheDisk) {
   let_go();
   EXPECT_EQ(body_of(waiting.read_response()), "kept");
   EXPECT_EQ(body_of(other.read_response()), "later");
+}
+
+TEST_F(NodeOnSlowDisk, ReportsAStallAndLeavesNoRequestHanging) {
+  options_.max_unsynced_bytes = 1'000;
+  options_.disk_stall_ms = 50;
+  options_.http_limits.stalled_response_timeout_ms = 100;
+  TestNode node(options_);
+  slow_ = true;
+  RawSocket waiting(node.port());
+  waiting.send(post("/keep", std::string(1'001, 'x')));
+  const std::string expired = waiting.read_to_end();
+  EXPECT_TRUE(expired.starts_with("HTTP/1.1 504") && expired.contains("stalled")) << expired;
+  for (const char* path : {"/ready", "/keep/y"}) {
+    const std::string response = ask(node.port(), path);
+    EXPECT_TRUE(response.starts_with("HTTP/1.1 503")) << response;
+    EXPECT_TRUE(response.contains(R"("reason":"disk_stalled","outcome":"not_done")"));
+  }
+  EXPECT_EQ(body_of(ask(node.port(), "/health")), "{\"status\":\"ok\"}\n");
+  let_go();
+  wait_until([&] { return metric(node.port(), "lab_ready") == 1; });
+  EXPECT_EQ(body_of(ask(node.port(), "/kept")), std::string(1'001, 'x'));
+  EXPECT_EQ(metric(node.port(), "lab_requests_open"), 0U);
 }
 
 TEST_F(NodeOnSlowDisk, AnswersWhatIsOnItsWayToTheDiskBeforeItStops) {
@@ -191,6 +214,7 @@ TEST_F(NodeOnSlowDisk, TellsTheCoreWhenTheDiskIsFullAndWhenItHasRoomAgain) {
   keep();
   wait_until([&] { return body_of(ask(node.port(), "/room")) == "full"; });
   EXPECT_EQ(body_of(ask(node.port(), "/health")), "{\"status\":\"disk_full\"}\n");
+  EXPECT_TRUE(ask(node.port(), "/ready").contains(R"("reason":"disk_full")"));
   full_ = false;
   wait_until([&] { return body_of(ask(node.port(), "/room")) == "room"; });
   keep();

@@ -19,6 +19,50 @@ NodeOptions with_a_peer() {
   return options;
 }
 
+TEST(Node, ReportsTheReasonWhyItsSystemIsNotReady) {
+  TestNode node({});
+  EXPECT_EQ(body_of(ask(node.port(), "/ready")), "{\"status\":\"ready\"}\n");
+  RawSocket held(node.port());
+  held.send(get("/hold/x"));
+  wait_until([&] { return metric(node.port(), "lab_ready") == 0; });
+  EXPECT_EQ(metric(node.port(), "lab_not_ready{reason=\"holding\"}"), 1U);
+  const std::string response = ask(node.port(), "/ready");
+  EXPECT_TRUE(response.starts_with("HTTP/1.1 503") && response.contains("on hold")) << response;
+  ask(node.port(), "/release");
+  EXPECT_TRUE(ask(node.port(), "/ready").starts_with("HTTP/1.1 200"));
+}
+
+TEST(Node, TimesOutARequestThatTheCoreNeverAnswers) {
+  NodeOptions options;
+  options.http_limits.response_timeout_ms = 100;
+  TestNode node(options);
+  {
+    RawSocket held(node.port());
+    held.send(get("/hold/x"));
+    const std::string response = held.read_to_end();
+    EXPECT_TRUE(response.starts_with("HTTP/1.1 504")) << response;
+    EXPECT_TRUE(response.contains(R"("outcome":"unknown")"));
+  }
+  wait_until([&] { return ask(node.port(), "/state").contains(R"("held":0)"); });
+  EXPECT_EQ(metric(node.port(), "lab_requests_open"), 0U);
+}
+
+TEST(Node, RejectsAWriteWithAHeaderThatItsSystemWouldIgnore) {
+  TestNode node({});
+  RawSocket socket(node.port());
+  const auto status = [&](std::string request, const std::string& header) {
+    socket.send(request.insert(request.find("Host"), header + ": 1\r\n"));
+    return socket.read_response().substr(9, 3);
+  };
+  for (const char* header : {"If-Match", "if-none-match", "If-Unmodified-Since", "If",
+                             "Content-Range", "Range", "Idempotency-Key"}) {
+    EXPECT_EQ(status(post("/keep", "x"), header), "400") << header;
+    EXPECT_EQ(status(get("/echo/x"), header), "200") << header;
+  }
+  EXPECT_EQ(status(post("/echo", "x"), "if-match"), "200");
+  EXPECT_EQ(body_of(ask(node.port(), "/kept")), "");
+}
+
 TEST(Node, InMemoryForgetsEverythingAtItsEnd) {
   {
     TestNode node({});

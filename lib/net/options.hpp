@@ -30,6 +30,11 @@ struct HttpLimits {
   std::uint32_t idle_timeout_ms = 75'000;    // without a request; then closed
   std::uint32_t write_timeout_ms = 30'000;   // without the client taking a byte; then closed
   std::uint32_t linger_timeout_ms = 2'000;   // for a refused client to read why; then closed
+  /// For the core to respond, on top of its own request_timeout_ms if it has one; then 504, closed.
+  /// It must exceed the longest long poll.
+  std::uint32_t response_timeout_ms = 40'000;
+  /// Replaces response_timeout_ms once the disk has finished no write for this long.
+  std::uint32_t stalled_response_timeout_ms = 10'000;
 };
 
 /// Of a WebSocket.
@@ -101,6 +106,9 @@ struct NodeOptions {
   /// Writes not yet durable. At the limit no more requests are read until the disk has caught up.
   std::uint64_t max_unsynced_bytes = 64 << 20;
   std::uint32_t full_disk_retry_ms = 1'000;  // how often a full disk is asked whether it has room
+  /// A disk that finishes no pending write for this long is stalled: the node is not ready, and
+  /// beyond max_unsynced_bytes it rejects requests with 503 instead of leaving them unread.
+  std::uint32_t disk_stall_ms = 2'000;
 
   std::string record;      // the file that gets the trace; empty: none
   std::uint64_t seed = 0;  // of the core; 0: drawn from the operating system

@@ -309,6 +309,15 @@ class Api {
            ",\"held\":" + std::to_string(toy.held()) + "}";
   }
 
+  std::optional<std::pair<std::string, std::string>> not_ready(const Toy& toy) const {
+    if (toy.held() == 0) return std::nullopt;
+    return {{"holding", "A request is on hold."}};
+  }
+
+  bool honors(const HttpRequest& request, std::string_view header) const {
+    return request.path == "/echo" && header == "If-Match";
+  }
+
  private:
   Routes<Verb> routes_;
 };

@@ -103,6 +103,7 @@ class WebSocket : public std::enable_shared_from_this<WebSocket> {
 void WebSocket::accept(const HttpRequest& request, std::string_view subprotocol) {
   http::request<http::empty_body> asked(http::verb::get, request.path, 11);
   for (const HttpHeader& header : request.headers) asked.insert(header.name, header.value);
+  asked.set(http::field::connection, "Upgrade");  // checked already; Beast reads only one line
   stream_.set_option(websocket::stream_base::decorator(
       [subprotocol = std::string(subprotocol)](websocket::response_type& response) {
         if (!subprotocol.empty()) response.set(http::field::sec_websocket_protocol, subprotocol);
@@ -138,6 +139,7 @@ void WebSocket::on_read(Error error) {
 }
 
 void WebSocket::on_message(std::string_view message) {
+  ++all_.metrics_.web_socket_received;
   if (echoes_) return send(frame_of(stream_.got_text() ? Opening::text : Opening::binary, message));
   if (stream_.got_text()) return all_.driver_.on_text(id_, message);
   close(websocket::close_code::unknown_data, "Only texts are understood here.");
@@ -146,7 +148,10 @@ void WebSocket::on_message(std::string_view message) {
 // ---- Out ----------------------------------------------------------------------------------------
 
 void WebSocket::send(std::string_view frame) {
-  if (is_ending_ || is_closed_) return;
+  // Beast queues its own close frame some handlers before it reports that the read has ended, and
+  // no data may follow that frame (RFC 6455, section 5.5.1).
+  if (is_ending_ || is_closed_ || !stream_.is_open()) return;
+  if (!frame.starts_with(static_cast<char>(Opening::ping))) ++all_.metrics_.web_socket_sent;
   writer().queue() += frame;
   will_write();
 }
@@ -156,6 +161,7 @@ void WebSocket::flush() {
   if (is_closed_) return;
   if (is_over_ && writer().empty()) return drain();
   if (!writer().writing() && !writer().queue().empty()) {
+    ++all_.metrics_.socket_writes;
     const auto at_once =
         writer().write(stream_.next_layer().socket(), [self = shared_from_this()](Error error) {
           if (!self->is_closed_) self->on_written(error);
@@ -236,11 +242,12 @@ void WebSocket::check_deadline(SteadyTime now) {
 
 // ---- All of them --------------------------------------------------------------------------------
 
-WebSockets::WebSockets(const SocketLimits& limits, Driver& driver,
+WebSockets::WebSockets(const SocketLimits& limits, Driver& driver, Metrics& metrics,
                        std::function<bool()> takes_texts)
     : limits_(limits),
       echo_limits_(for_echoes(limits)),
       driver_(driver),
+      metrics_(metrics),
       takes_texts_(std::move(takes_texts)) {}
 
 void WebSockets::open(tcp::socket socket, core::SessionId session, const HttpRequest& request,

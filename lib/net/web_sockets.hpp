@@ -15,6 +15,7 @@
 #include "net/clocks.hpp"
 #include "net/driver.hpp"
 #include "net/http.hpp"
+#include "net/metrics.hpp"
 #include "net/options.hpp"
 
 namespace net {
@@ -24,7 +25,8 @@ class WebSocket;
 class WebSockets {
  public:
   /// `takes_texts` is false while the disk is too far behind.
-  WebSockets(const SocketLimits& limits, Driver& driver, std::function<bool()> takes_texts);
+  WebSockets(const SocketLimits& limits, Driver& driver, Metrics& metrics,
+             std::function<bool()> takes_texts);
 
   /// From now on this connection, which asked for it by HTTP, is a WebSocket.
   void open(boost::asio::ip::tcp::socket socket, core::SessionId session,
@@ -63,6 +65,7 @@ class WebSockets {
   const SocketLimits& limits_;
   SocketLimits echo_limits_;
   Driver& driver_;
+  Metrics& metrics_;
   std::function<bool()> takes_texts_;
   std::map<core::SessionId, std::shared_ptr<WebSocket>> sockets_;
   std::vector<std::shared_ptr<WebSocket>> dirty_;  // with something to write

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "net/test_node.hpp"
+#include "net/turn.hpp"
 
 namespace net {
 namespace {
@@ -90,6 +91,54 @@ TEST(WebSockets, BeginWithTheAnswerThatTheirKeyAsksFor) {
   const std::string answer = socket.read_to("\r\n\r\n");
   EXPECT_TRUE(answer.contains("s3pPLMBiTxaQ9kYGzzhZRbK+xOo=\r\n")) << answer;
   EXPECT_TRUE(answer.contains("Sec-WebSocket-Protocol: toy\r\n")) << answer;
+}
+
+TEST(WebSockets, NeedAValidHandshake) {
+  TestNode node({});
+  const auto status = [&](std::string_view part, std::string_view replacement) {
+    std::string request = hello_of("/talk");
+    RawSocket socket(node.port());
+    socket.send(request.replace(request.find(part), part.size(), replacement));
+    return socket.read_to("\r\n").substr(9, 3);
+  };
+  EXPECT_EQ(status("GET", "POST"), "404");  // left to the Api, like the next two
+  EXPECT_EQ(status("GET", "HEAD"), "404");
+  EXPECT_EQ(status("HTTP/1.1", "HTTP/1.0"), "404");
+  EXPECT_EQ(status("Version: 13", "Version: 8"), "426");
+  EXPECT_EQ(status("dGhl", ""), "400");
+  EXPECT_EQ(status("dGhl", "d!hl"), "400");
+  EXPECT_EQ(status("Connection: Upgrade", "Connection: keep-alive"), "400");
+  EXPECT_EQ(status("Connection:", "Connection: keep-alive\r\nConnection:"), "101");
+}
+
+TEST(WebSockets, AreCountedInTheMetrics) {
+  TestNode node({});
+  WebClient client(node);
+  for (int i = 0; i < 3; ++i) {
+    client.send(text("echo a"));
+    EXPECT_EQ(client.next(), "text a");
+  }
+  const std::string metrics = ask(node.port(), "/metrics");
+  EXPECT_EQ(metric_in(metrics, "lab_responses_total{class=\"1xx\"}"), 1U);
+  EXPECT_EQ(metric_in(metrics, "lab_socket_writes_total"), 4U);
+  EXPECT_EQ(metric_in(metrics, "lab_websockets_open"), 1U);
+  EXPECT_EQ(metric_in(metrics, "lab_websocket_messages_received_total"), 3U);
+  EXPECT_EQ(metric_in(metrics, "lab_websocket_messages_sent_total"), 3U);
+}
+
+/// For some count, a turn ends between Beast's close frame and the end of its read.
+TEST(WebSockets, SendNothingAfterTheCloseFrame) {
+  TestNode node({});
+  for (std::uint32_t count = long_turn - 40; count < long_turn + 5; ++count) {
+    WebClient client(node);
+    std::string burst;
+    for (std::uint32_t i = 0; i < count; ++i) burst += text("echo a");
+    client.send(burst + frame(0x88, "\x03\xe8"));
+    std::string last = client.next();
+    while (last == "text a") last = client.next();
+    EXPECT_EQ(last, "close 1000");
+    EXPECT_EQ(client.next(), "gone") << count;
+  }
 }
 
 TEST(WebSockets, AreNotForPagesOfOthers) {

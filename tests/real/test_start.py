@@ -177,7 +177,7 @@ class DataFolders(RealTest):
         content[place + 8] ^= 1
         segment.write_bytes(content)
         before = self.content()
-        self.refused(segment.name + " is damaged at byte ", "Restore the data folder from a copy")
+        self.refused(segment.name + " is damaged at byte ", "Do not restore an old backup on a single node")
         said = self.run_to_end("broker", "--port", 0, "--data-dir", self.data)[1]
         named = int(re.search(r"damaged at byte (\d+)", said).group(1))
         self.assertLessEqual(named, place)

@@ -13,7 +13,9 @@ info:
     HEAD is taken wherever GET is. Integers have no exponent. Every error is a problem document
     (RFC 9457). Beside those that stand here, any request may be told, as over any HTTP: 403 or 421
     (a foreign Origin or Host), 408 (it did not arrive whole), 413 (a body above 1 MiB), 417, 431,
-    501, 505, and 503 (too many connections, or the broker is stopping).
+    501, 505, 503 (too many connections, a stalled disk, or the broker is stopping) and 504 (timed
+    out; the outcome is unknown). A write with a conditional or range header gets 400, and one with
+    a Content-Encoding gets 415.
 servers: [{url: /}]
 
 paths:
@@ -358,6 +360,27 @@ paths:
                 additionalProperties: false
                 properties: {status: {enum: [ok, disk_full]}}
         "405": {$ref: "#/components/responses/OtherMethod"}
+
+  /ready:
+    get:
+      operationId: ready
+      summary: Can the broker accept tasks?
+      responses:
+        "200":
+          description: It can.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [status]
+                additionalProperties: false
+                properties: {status: {const: ready}}
+        "405": {$ref: "#/components/responses/OtherMethod"}
+        "503":
+          description: It cannot. The reason is disk_full or disk_stalled.
+          headers:
+            Retry-After: {required: true, schema: {type: integer, minimum: 1}, description: Seconds.}
+          content: {application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}}
 
   /metrics:
     get:
@@ -720,4 +743,7 @@ components:
           description: Missing where the request did not get as far as the queue.
           enum: [bad_name, bad_request, payload_too_large, no_such_queue, no_such_task,
                  stale_lease, queue_full, too_many_queues, too_many_leases, too_many_waiting,
-                 too_many_keys, not_failed, no_room]
+                 too_many_keys, not_failed, no_room, disk_full, disk_stalled, unknown]
+        outcome:
+          description: Whether the request may have taken effect. Not every problem has it.
+          enum: [not_done, unknown]

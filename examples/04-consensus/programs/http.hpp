@@ -59,6 +59,11 @@ class Api {
   /// What GET /cluster tells, and a little more.
   std::string state(const Raft& core) const;
 
+  /// Conditions apply to keys only. The host rejects them everywhere else.
+  bool honors(const net::HttpRequest& request, std::string_view header) const {
+    return request.path.starts_with("/kv/") && (header == "If-Match" || header == "If-None-Match");
+  }
+
   /// "GET /kv/{key}" and so on: every route.
   std::vector<std::string> routes() const { return routes_.names(); }
 

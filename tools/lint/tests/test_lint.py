@@ -1,0 +1,87 @@
+"""Each linter reports a mistake in a new file of a small repository, and leaves exempt files alone."""
+
+import contextlib
+import importlib
+import io
+import shutil
+import sys
+import tempfile
+import unittest
+from pathlib import Path
+
+sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
+clang_tidy, files, scripts = map(importlib.import_module, ("clang_tidy", "files", "scripts"))
+
+OLD = {
+    ".gitignore": "/build/\n/.lab/\n",
+    "old.py": "import os\ndef untyped(x): return x\n",
+    "old.js": "export function untyped(x) { debugger; return x; }\n",
+    "lib/old.cpp": "int OldName = 0;\n",
+    "CMakeLists.txt": """
+        cmake_minimum_required(VERSION 3.25)
+        project(small LANGUAGES CXX)
+        set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
+        file(GLOB sources lib/*.cpp)
+        add_library(small ${sources})
+    """,
+}
+
+
+class Lint(unittest.TestCase):
+    def setUp(self):
+        self.enterContext(contextlib.chdir(self.enterContext(tempfile.TemporaryDirectory())))
+        self.enterContext(contextlib.redirect_stdout(io.StringIO()))
+        for name in (".clang-tidy", "CMakePresets.json"):
+            shutil.copy(scripts.ROOT / name, name)
+        self.write(OLD)
+        files.git("init")
+        files.git("add", ".")
+        files.git("-c", "user.name=a", "-c", "user.email=a@example.org", "commit", "-m", "old")
+
+    def write(self, texts):
+        for name, text in texts.items():
+            Path(name).parent.mkdir(exist_ok=True)
+            Path(name).write_text(text)
+
+    def findings(self, check, texts, *more):
+        self.write(texts)
+        return "".join(check(files.added_since("HEAD"), *more))
+
+    def test_each_tool_reports_a_mistake(self):
+        for check, name, text, expected in [
+            (scripts.ruff, "tests/test_a.py", "import os\n", "F401"),
+            (scripts.biome, "tests/a.test.mjs", "debugger;\n", "noDebugger"),
+            (scripts.shellcheck, "run", "#!/bin/sh\nrm $1\n", "SC2086"),
+            (scripts.mypy, "tool", "#!/usr/bin/env python3\ndef f(x): return x\n", "no-untyped-def"),
+            (scripts.tsc, "a.ts", "export const a: number = '1';\n", "TS2322"),
+            (scripts.tsc, "b.js", "export const f = (x) => x;\n", "TS7006"),
+        ]:
+            with self.subTest(name):
+                self.assertIn(expected, self.findings(check, {name: text}))
+
+    def test_imported_old_files_are_exempt_and_tests_need_no_types(self):
+        texts = {
+            "new.py": "import old\n\nold.untyped(1)\n",
+            "new.js": "import { untyped } from './old.js';\nuntyped(1);\n",
+            "tests/helper.py": "def f(x):\n    return x\n",
+            "tests/helper.mjs": "export const f = (x) => x;\n",
+        }
+        for check in scripts.CHECKS_OF_NEW_FILES:
+            with self.subTest(check.__name__):
+                self.assertEqual(self.findings(check, texts), "")
+
+    def test_clang_tidy_reaches_new_sources_tests_and_headers(self):
+        texts = {
+            "lib/new.cpp": '#include "new.hpp"\nint SourceName = 0;\n',
+            "lib/new.hpp": "extern int HeaderName;\n",
+            "lib/new_test.cpp": "int TestName = 0;\n",
+            "lib/orphan.hpp": "",
+        }
+        found = self.findings(clang_tidy.check, texts, set())
+        for expected in ("'SourceName'", "'HeaderName'", "'TestName'", "orphan.hpp: no CMake target"):
+            self.assertIn(expected, found)
+        self.assertNotIn("OldName", found)
+
+    def test_clang_tidy_reaches_an_old_source_when_it_changes_and_in_the_sweep(self):
+        self.assertIn("'OldName'", self.findings(clang_tidy.check, {}, files.recently_changed()))
+        self.assertIn("'OldName'", "".join(clang_tidy.sweep(slice(None))))

@@ -3,6 +3,4 @@ target_compile_definitions(bench_chat PRIVATE
   CHAT="$<TARGET_FILE:chat_node>" WS_SERVER="${CMAKE_CURRENT_SOURCE_DIR}/ws_server.cjs")
 add_dependencies(bench_chat chat_node)
 
-add_test(NAME BenchChat.MeasuresTheChatAndWhatIsInstalled
-  COMMAND bench_chat --people 20 --messages 50 --rounds 1 --folder ${CMAKE_CURRENT_BINARY_DIR})
-set_tests_properties(BenchChat.MeasuresTheChatAndWhatIsInstalled PROPERTIES LABELS real)
+lab_try_benchmark(bench_chat --people 20 --messages 50 --rounds 1 --folder ${CMAKE_CURRENT_BINARY_DIR})

@@ -6,6 +6,5 @@ add_dependencies(bench_consensus raft_node)
 
 lab_test(bench_consensus_test SOURCES measure_test.cpp measure.cpp keys.cpp base64.cpp LINKS bench_rig)
 
-add_test(NAME BenchConsensus.MeasuresOurClusterAndEtcdIfItIsInstalled
-  COMMAND bench_consensus --nodes 3 --clients 1,4 --operations 60 --rounds 1 --folder ${CMAKE_CURRENT_BINARY_DIR})
-set_tests_properties(BenchConsensus.MeasuresOurClusterAndEtcdIfItIsInstalled PROPERTIES LABELS real)
+lab_try_benchmark(bench_consensus --nodes 3 --clients 1,4 --operations 60 --rounds 1
+  --folder ${CMAKE_CURRENT_BINARY_DIR})

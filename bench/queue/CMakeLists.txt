@@ -13,6 +13,5 @@ if(RABBITMQ AND RABBITMQ_HEADERS)
   target_compile_definitions(bench_queue PRIVATE WITH_RABBITMQ)
 endif()
 
-add_test(NAME BenchQueue.MeasuresTheBrokerAndWhatIsInstalled
-  COMMAND bench_queue --producers-and-workers 2 --batch 1,3 --jobs 60 --rounds 1 --folder ${CMAKE_CURRENT_BINARY_DIR})
-set_tests_properties(BenchQueue.MeasuresTheBrokerAndWhatIsInstalled PROPERTIES LABELS real)
+lab_try_benchmark(bench_queue --producers-and-workers 2 --batch 1,3 --jobs 60 --rounds 1
+  --folder ${CMAKE_CURRENT_BINARY_DIR})

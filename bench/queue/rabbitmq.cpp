@@ -24,19 +24,19 @@ void check(const amqp_rpc_reply_t& reply) {
   if (reply.reply_type != AMQP_RESPONSE_NORMAL) throw Wrong("RabbitMQ refused");
 }
 
-class Connection {
+class AmqpConnection {
  public:
-  explicit Connection(std::uint16_t port) : state_(amqp_new_connection()) {
+  explicit AmqpConnection(std::uint16_t port) : state_(amqp_new_connection()) {
     check(amqp_socket_open(amqp_tcp_socket_new(state_), "127.0.0.1", port));
     check(amqp_login(state_, "/", 0, 131'072, 0, AMQP_SASL_METHOD_PLAIN, "guest", "guest"));
     amqp_channel_open(state_, channel);
     check_last();
   }
-  Connection(const Connection&) = delete;
-  Connection& operator=(const Connection&) = delete;
+  AmqpConnection(const AmqpConnection&) = delete;
+  AmqpConnection& operator=(const AmqpConnection&) = delete;
 
   /// Told the server, so that it has read every ack before.
-  ~Connection() {
+  ~AmqpConnection() {
     amqp_channel_close(state_, channel, AMQP_REPLY_SUCCESS);
     amqp_connection_close(state_, AMQP_REPLY_SUCCESS);
     amqp_destroy_connection(state_);
@@ -51,7 +51,7 @@ class Connection {
 };
 
 void declare_queue(std::uint16_t port, bool durable) {
-  Connection connection(port);
+  AmqpConnection connection(port);
   amqp_table_entry_t type{};
   type.key = amqp_cstring_bytes("x-queue-type");
   type.value.kind = AMQP_FIELD_KIND_UTF8;
@@ -95,7 +95,7 @@ class RabbitProducer : public Producer {
     waiting_ = ack->multiple == 0 ? waiting_ - 1 : sent_ - ack->delivery_tag;
   }
 
-  Connection connection_;
+  AmqpConnection connection_;
   amqp_basic_properties_t properties_{};
   std::uint64_t sent_ = 0;
   std::uint64_t waiting_ = 0;  // messages without a confirm
@@ -138,7 +138,7 @@ class RabbitWorker : public Worker {
     return true;
   }
 
-  Connection connection_;
+  AmqpConnection connection_;
   std::uint64_t last_ = 0;
 };
 

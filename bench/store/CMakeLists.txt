@@ -8,6 +8,4 @@ target_include_directories(bench_store PRIVATE ${consensus})
 target_compile_definitions(bench_store PRIVATE NODE="$<TARGET_FILE:store_node>")
 add_dependencies(bench_store store_node)
 
-add_test(NAME BenchStore.MeasuresOurClusterAndEtcdIfItIsInstalled
-  COMMAND bench_store --clients 4 --operations 60 --rounds 1 --pairs 5 --folder ${CMAKE_CURRENT_BINARY_DIR})
-set_tests_properties(BenchStore.MeasuresOurClusterAndEtcdIfItIsInstalled PROPERTIES LABELS real)
+lab_try_benchmark(bench_store --clients 4 --operations 60 --rounds 1 --pairs 5 --folder ${CMAKE_CURRENT_BINARY_DIR})

@@ -133,7 +133,8 @@ function(lab_test name)
   endif()
   add_dependencies(${kind}_tests ${name})
   add_test(NAME ${kind}.${name} COMMAND ${name} --gtest_brief=1)
-  set_tests_properties(${kind}.${name} PROPERTIES LABELS ${kind})
+  # No unit test depends on what the machine can do, so a skipped or disabled one is a failure.
+  set_tests_properties(${kind}.${name} PROPERTIES LABELS ${kind} FAIL_REGULAR_EXPRESSION "  SKIPPED ;DISABLED TEST")
 endfunction()
 
 # lab_optimize_debug(TARGET ...): the tests of these take so many steps that to optimize them a little costs less

@@ -293,6 +293,15 @@ class Elsewhere(ContainerMachine):
         forwarded = [f"127.0.0.1:{port}:{port}" for port in editor["forwardPorts"]]
         self.assertEqual(sorted(self.published()), forwarded)
 
+    def test_the_dev_container_has_every_package_set_that_lab_test_needs(self):
+        """It has no sudo, so ./lab cannot install a missing one."""
+        more = re.search(r'"MORE": "(.*?)"', (ROOT / ".devcontainer/devcontainer.json").read_text())[1]
+        base = re.search(r"image\.sh ([a-z ]+)\n", (ROOT / "Dockerfile").read_text())[1]
+        script = "LAB_ROOT=.; . tools/setup/sets.sh; sets_of test; sets_of test lint"
+        needed = subprocess.check_output(["bash", "-c", script], cwd=ROOT, text=True).split()
+        self.assertIn("clang", needed)
+        self.assertEqual(set(needed) - {*more.split(), *base.split()}, set())
+
     def test_a_moved_port_is_published_where_it_is(self):
         self.ok("up", "queue", "--port", "queue=14200")
         self.assertEqual(self.published(), ["127.0.0.1:14200:14200"])

@@ -94,6 +94,15 @@ class Hunt(unittest.TestCase):
         again = self.lab(*line.removeprefix("replay: ./lab ").split())
         self.assertIn("transcript of seed 7: broken", again.stdout)
 
+    def test_slices_together_hunt_every_bug_once(self):
+        for name in "abc":
+            self.know(name, BUG)
+        shown = [self.lab("hunt", "--all", "--starts", "1", "--slice", k).stdout for k in ("1/2", "2/2")]
+        hunted = [[name for name in "abc" if f"queue/{name} " in text] for text in shown]
+        self.assertEqual(hunted, [["a"], ["b", "c"]])
+        for wrong in ("0/2", "3/2", "1/4", "1"):
+            self.assertEqual(self.lab("hunt", "--all", "--slice", wrong).returncode, 2)
+
     def test_a_harmless_change_is_not_caught(self):
         done = self.hunt(HARMLESS)
         self.assertEqual(done.returncode, 1)

@@ -33,7 +33,7 @@ class Offline(LabTest):
         try:
             self.offline("true")
         except subprocess.SubprocessError:
-            self.skipTest("no network of its own can be made here, as in a container without privileges")
+            self.skipTest("needs network-namespace: an unprivileged container cannot create one")
 
     def offline(self, script: str) -> subprocess.CompletedProcess:
         return subprocess.run(

@@ -4,7 +4,7 @@ import tempfile
 import unittest
 from pathlib import Path
 
-from labtest import run_program
+from labtest import ROOT, run_program
 
 PARTS = """
 part good that which passes
@@ -81,6 +81,32 @@ class Summary(unittest.TestCase):
         self.assertTrue(shown.endswith("\n1 passed, 0 failed, 1 skipped\n"))
         self.assertEqual(self.run_parts(*strict, "good")[0], 1)
         self.assertEqual(self.run_parts(*strict, "no-such-part")[0], 2)
+
+    def test_a_skipped_test_is_listed_and_only_a_named_capability_excuses_it(self):
+        (self.root / "sample.py").write_text(
+            "import unittest\nclass Sample(unittest.TestCase):\n"
+            "    def test_disk(self): self.skipTest('needs tape: no\\ndrive')\n"
+        )
+        (self.root / "sample.mjs").write_text(
+            "import { test } from 'node:test';\ntest('test_disk', (t) => t.skip('needs tape: no\\ndrive'));\n"
+        )
+        for runner in (
+            f'"{ROOT}/tests/run_unittest" sample',
+            f'"{ROOT}/.lab/node/bin/node" --test --test-reporter "{ROOT}/tests/report_skips.mjs" sample.mjs',
+        ):
+            with self.subTest(runner):
+                (self.root / "tools/lab/parts.txt").write_text(f"part some tests\nrun {runner}\n")
+                status, shown = self.run_parts()
+                self.assertEqual(status, 0, shown)
+                self.assertRegex(shown, r"skipped .*test_disk: needs tape: no drive")
+                self.assertEqual(self.run_parts("--fail-on-skip", "--may-lack", "tap")[0], 1)
+                self.assertEqual(self.run_parts("--fail-on-skip", "--may-lack", "tape")[0], 0)
+
+    def test_a_sliced_part_runs_in_full_unless_a_slice_is_named(self):
+        self.assertEqual(self.run_parts("good:1/2")[0], 2)
+        (self.root / "tools/lab/parts.txt").write_text("part long\nslices 3\nrun false {slice}\n")
+        self.assertIn("$ false 1/1", self.run_parts("long")[1])
+        self.assertIn("$ false 2/3", self.run_parts("long:2/3")[1])
 
     def test_what_would_begin_too_late_is_left_out_by_name(self):
         late = ("--fail-on-skip", "--begin-within", "0")

@@ -64,6 +64,16 @@ class Turns(unittest.TestCase):
             self.commit("cmake/a", f"2026-01-05T00:0{minute}:00Z")
             self.assertEqual(self.turns()[1], "bare")
 
+    def test_a_first_part_always_leads_and_slices_rotate(self):
+        with (self.root / "tools/lab/parts.txt").open("a") as parts:
+            parts.write("\npart lint\nfirst\npart long\nslices 3\n")
+        slices = set()
+        for minute in (1, 2, 3):
+            self.commit("cmake/a", f"2026-01-05T00:0{minute}:00Z")
+            self.assertEqual(self.turns()[:2], ["lint", "quick"])
+            slices |= {turn for turn in self.turns() if turn.startswith("long")}
+        self.assertEqual(slices, {"long:1/3", "long:2/3", "long:3/3"})
+
     def test_another_part_is_the_first_after_each_commit(self):
         firsts = {self.turns()[1]}
         self.commit("lib/new/b", "2026-01-05T00:01:00Z")

@@ -3,8 +3,7 @@
 if(NOT LAB_SIM_ONLY AND NOT LAB_PROGRAMS_ONLY)
   add_custom_target(real_programs
     DEPENDS queue_broker queue_producer queue_worker queue_sim queue_stdio queue_promises store_node
-      store_sim store_promises chat_node chat_promises raft_node raft_sim torture bench_net bench_queue bench_store
-      bench_consensus bench_chat)
+      store_sim store_promises chat_node chat_promises raft_node raft_sim torture)
 endif()
 # What the tests with the label `quick` start.
 if(NOT LAB_SIM_ONLY AND NOT LAB_PROGRAMS_ONLY)
@@ -25,7 +24,7 @@ foreach(module IN LISTS modules)
   if(name IN_LIST quick_modules)
     list(APPEND labels quick)
   endif()
-  add_test(NAME real.${name} COMMAND ${Python3_EXECUTABLE} -B -m unittest ${name}
+  add_test(NAME real.${name} COMMAND ${Python3_EXECUTABLE} -B ../run_unittest ${name}
     WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
   set_tests_properties(real.${name} PROPERTIES LABELS "${labels}" ENVIRONMENT LAB_REAL_BUILD=${CMAKE_BINARY_DIR})
 endforeach()

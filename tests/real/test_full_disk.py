@@ -23,7 +23,7 @@ class FullDisk(RealTest):
         mount = ["mount", "-o", "loop", image, disk]
         mounted = subprocess.run(mount, capture_output=True, text=True, check=False)
         if mounted.returncode != 0:
-            self.skipTest(f"{kind} cannot be mounted here: {mounted.stderr}")
+            self.skipTest(f"needs loop-mount: {kind} cannot be mounted here: {mounted.stderr}")
         self.addCleanup(subprocess.run, ["umount", disk], check=True)
         return disk
 

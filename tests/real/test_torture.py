@@ -185,7 +185,7 @@ class Consensus(TortureTest):
                 self.assertEqual(self.processes(), [])
                 self.assertEqual(list(self.folder.iterdir()), [])
 
-    @unittest.skipUnless(os.uname().sysname == "Linux", "only Linux ends children with their parent")
+    @unittest.skipUnless(os.uname().sysname == "Linux", "needs linux: only Linux ends children with their parent")
     def test_its_nodes_do_not_outlive_it(self):
         torture = self.start(TORTURE, "consensus", "--folder", self.folder, "--seed", 3)
         wait_for(lambda: len(self.processes()) == 5, "five nodes")

@@ -62,6 +62,7 @@ struct TestOptions {
   bool list = false;
   bool fail_on_skip = false;
   std::vector<std::string> may_skip;  // these parts may be skipped all the same
+  std::vector<std::string> may_lack;  // capabilities whose absence excuses a skip
   // Once so much time has passed no part is begun, except for the first and the quick ones.
   std::optional<std::chrono::minutes> begin_within;
 };
@@ -95,6 +96,7 @@ struct HuntOptions {
   std::optional<std::uint32_t> starts;  // hunts of each bug; as a rule 5 with `all`, otherwise 1
   std::uint32_t most_seeds = 500;       // of one start
   std::string seeds;                    // A..B: the only start
+  std::string slice = "1/1";            // K/N: which of the bugs, with `all`
   std::string write;                    // a file for the table as Markdown, with `all`
 };
 

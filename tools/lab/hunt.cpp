@@ -108,10 +108,11 @@ std::vector<Bug> known_bugs(const Paths& paths) {
   return bugs;
 }
 
-// A..B as given to --seeds.
-std::optional<Start> parse_seeds(std::string_view text) {
-  const std::size_t dots = text.find("..");
-  if (dots == std::string_view::npos) return {};
+// Two numbers in ascending order: A..B of --seeds, or K/N of --slice.
+std::optional<std::pair<std::uint64_t, std::uint64_t>> parse_pair(std::string_view text,
+                                                                  std::string_view separator) {
+  const std::size_t at = text.find(separator);
+  if (at == std::string_view::npos) return {};
   const auto number = [](std::string_view digits) -> std::optional<std::uint64_t> {
     std::uint64_t value = 0;
     const char* end = digits.data() + digits.size();
@@ -119,10 +120,10 @@ std::optional<Start> parse_seeds(std::string_view text) {
     if (error != std::errc() || stop != end) return {};
     return value;
   };
-  const auto first = number(text.substr(0, dots));
-  const auto last = number(text.substr(dots + 2));
+  const auto first = number(text.substr(0, at));
+  const auto last = number(text.substr(at + separator.size()));
   if (!first || !last || *first > *last) return {};
-  return Start{*first, *last};
+  return std::pair{*first, *last};
 }
 
 // Where to hunt, as asked for on the command line.
@@ -131,9 +132,9 @@ std::expected<std::vector<Start>, Problem> asked_starts(const HuntOptions& optio
     const std::uint32_t usual = options.all ? 5 : 1;
     return starts_of(options.starts.value_or(usual), options.most_seeds);
   }
-  const auto start = parse_seeds(options.seeds);
+  const auto start = parse_pair(options.seeds, "..");
   if (!start) return std::unexpected(Problem{"--seeds wants A..B, from A to B.", {}, wrong_usage});
-  return std::vector{*start};
+  return std::vector{Start{start->first, start->second}};
 }
 
 int write_page(const HuntOptions& options, const std::vector<Bug>& bugs,
@@ -146,8 +147,18 @@ int write_page(const HuntOptions& options, const std::vector<Bug>& bugs,
 }
 
 int hunt_all(const Paths& paths, const HuntOptions& options, const std::vector<Start>& starts) {
-  const std::vector<Bug> bugs = known_bugs(paths);
+  std::vector<Bug> bugs = known_bugs(paths);
   if (bugs.empty()) return report({"there is no diff under bugs/.", {}, does_not_apply});
+  const auto slice = parse_pair(options.slice, "/");
+  if (!slice || slice->first == 0 || slice->second > bugs.size()) {
+    return report(
+        {fmt::format("--slice takes K/N with 1 <= K <= N <= {}.", bugs.size()), {}, wrong_usage});
+  }
+  // Contiguous, so that a slice builds the simulators of few systems.
+  const auto end_of = [&](std::uint64_t k) {
+    return bugs.begin() + static_cast<std::ptrdiff_t>(bugs.size() * k / slice->second);
+  };
+  bugs = std::vector(end_of(slice->first - 1), end_of(slice->first));
   if (!options.write.empty() && !fs::is_directory(fs::absolute(options.write).parent_path()))
     return report(
         {fmt::format("cannot write {}: there is no such folder.", options.write), {}, wrong_usage});

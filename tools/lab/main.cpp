@@ -204,9 +204,13 @@ void add_hunt(CLI::App& app, Asked& asked) {
                                 ->capture_default_str();
   CLI::Option* seeds = command->add_option("--seeds", hunt_options.seeds, "A..B: the only start");
   seeds->excludes(starts)->excludes(most_seeds);
+  CLI::Option* slice =
+      command->add_option("--slice", hunt_options.slice, "K/N: only the Kth of N equal slices")
+          ->needs(all);
   command->add_option("--write", hunt_options.write, "write the table as Markdown to this file")
       ->needs(all)
-      ->excludes(seeds);
+      ->excludes(seeds)
+      ->excludes(slice);
   command->callback(
       [&] { asked.command = [&](const Paths& paths) { return hunt(paths, asked.hunt); }; });
 }
@@ -230,13 +234,16 @@ void add_mutants(CLI::App& app, Asked& asked) {
 void add_proofs(CLI::App& app, Asked& asked) {
   CLI::App* test_command =
       app.add_subcommand("test", "is it right? 15 minutes, or all there is with --all");
-  CLI::Option* parts =
-      test_command->add_option("part", asked.test.parts, "parts, as --list names them");
+  CLI::Option* parts = test_command->add_option(
+      "part", asked.test.parts, "parts from --list; PART:K/N runs one slice of hunt or tidy");
   test_command->add_flag("--all", asked.test.all, "every part")->excludes(parts);
   test_command->add_flag("--list", asked.test.list, "name the parts and what they prove");
   test_command->add_flag("--fail-on-skip", asked.test.fail_on_skip,
-                         "a part that cannot run here counts as failed");
+                         "a skipped part or test counts as failed");
   test_command->add_option("--may-skip", asked.test.may_skip, "but this part may be skipped")
+      ->allow_extra_args(false);
+  test_command
+      ->add_option("--may-lack", asked.test.may_lack, "but allow skips that need this capability")
       ->allow_extra_args(false);
   test_command
       ->add_option_function<std::uint32_t>(

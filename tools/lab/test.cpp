@@ -8,6 +8,7 @@
 #include <algorithm>
 #include <atomic>
 #include <chrono>
+#include <cstdlib>
 #include <fstream>
 #include <iomanip>
 #include <sstream>
@@ -28,10 +29,17 @@ struct Part {
   std::string name;
   std::string about;
   bool quick = false;  // runs without --all, too
+  bool sliced = false;
+  std::string slice = "1/1";  // K/N, what {slice} becomes
   std::vector<std::vector<std::string>> commands;
 };
 
 enum class Verdict { passed, failed, skipped };
+
+struct SkippedTest {
+  std::string name;
+  std::string reason;
+};
 
 struct Outcome {
   std::string name;
@@ -39,6 +47,7 @@ struct Outcome {
   std::string reason;    // why it was skipped or which command failed
   bool excused = false;  // the skipped part does not count as failed
   std::chrono::seconds took{};
+  std::vector<SkippedTest> skipped_tests = {};
 };
 
 constexpr int skipped_status = 77;
@@ -66,6 +75,8 @@ std::vector<Part> read_parts(const Paths& paths) {
       part.quick = quick;
     } else if (kind == "rest") {
       quick = false;
+    } else if (kind == "slices" && !parts.empty()) {
+      parts.back().sliced = true;
     } else if (kind == "run" && !parts.empty()) {
       auto& command = parts.back().commands.emplace_back();
       while (line >> std::quoted(word)) command.push_back(with_places(paths, word));
@@ -115,11 +126,26 @@ Outcome leave_out(const Part& part, std::chrono::minutes limit) {
           .excused = true};
 }
 
+/// The test runners append a line "NAME<tab>REASON" to the file that LAB_SKIPS names.
+std::vector<SkippedTest> read_skips(const fs::path& file) {
+  std::vector<SkippedTest> tests;
+  std::ifstream in(file);
+  for (SkippedTest test; std::getline(in, test.name, '\t') && std::getline(in, test.reason);) {
+    tests.push_back(test);
+  }
+  return tests;
+}
+
 Outcome run_part(const Paths& paths, const Part& part, const fs::path& log) {
   Outcome outcome{.name = part.name, .reason = {}};
+  if (part.slice != "1/1") outcome.reason = "slice " + part.slice;
+  const fs::path skips = fs::absolute(log).replace_extension(".skips");
+  fs::remove(skips);
+  setenv("LAB_SKIPS", skips.c_str(), 1);
   const auto start = std::chrono::steady_clock::now();
   const int out = open(log.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_APPEND | O_CLOEXEC, 0644);
-  for (const auto& command : part.commands) {
+  for (std::vector<std::string> command : part.commands) {
+    std::ranges::replace(command, std::string("{slice}"), part.slice);
     const std::string head = "$ " + joined(command) + "\n";
     if (write(out, head.data(), head.size()) < 0) break;
     const int status = run_watched(paths, command, out, start);
@@ -132,6 +158,7 @@ Outcome run_part(const Paths& paths, const Part& part, const fs::path& log) {
     break;
   }
   close(out);
+  outcome.skipped_tests = read_skips(skips);
   outcome.took =
       std::chrono::duration_cast<std::chrono::seconds>(std::chrono::steady_clock::now() - start);
   return outcome;
@@ -175,16 +202,25 @@ bool is_named(const std::vector<std::string>& names, const std::string& name) {
   return std::ranges::find(names, name) != names.end();
 }
 
+/// The part that `word` names: NAME, or NAME:K/N for a slice of it.
+std::expected<Part, Problem> find_part(const std::vector<Part>& all, const std::string& word) {
+  const std::size_t colon = word.find(':');
+  const auto found = std::ranges::find(all, word.substr(0, colon), &Part::name);
+  if (found == all.end() || (colon != word.npos && !found->sliced)) {
+    return std::unexpected(Problem{fmt::format("there is no part '{}' to test.", word),
+                                   {"./lab test --list names them."},
+                                   wrong_usage});
+  }
+  Part part = *found;
+  if (colon != word.npos) part.slice = word.substr(colon + 1);
+  return part;
+}
+
 std::expected<std::vector<Part>, Problem> choose_parts(const Paths& paths,
                                                        const TestOptions& options) {
   std::vector<Part> all = read_parts(paths);
-  for (const auto* names : {&options.parts, &options.may_skip}) {
-    for (const std::string& name : *names) {
-      if (std::ranges::find(all, name, &Part::name) != all.end()) continue;
-      return std::unexpected(Problem{fmt::format("there is no part '{}' to test.", name),
-                                     {"./lab test --list names them."},
-                                     wrong_usage});
-    }
+  for (const std::string& name : options.may_skip) {
+    if (const auto part = find_part(all, name); !part) return std::unexpected(part.error());
   }
   if (options.parts.empty()) {
     std::erase_if(all, [&](const Part& part) { return !part.quick && !options.all; });
@@ -192,9 +228,19 @@ std::expected<std::vector<Part>, Problem> choose_parts(const Paths& paths,
   }
   std::vector<Part> named;
   for (const std::string& name : options.parts) {
-    named.push_back(*std::ranges::find(all, name, &Part::name));
+    const auto part = find_part(all, name);
+    if (!part) return std::unexpected(part.error());
+    named.push_back(*part);
   }
   return named;
+}
+
+/// A reason names a missing capability by beginning with "needs CAPABILITY:".
+bool may_skip(const TestOptions& options, const std::string& part, const std::string& reason) {
+  return !options.fail_on_skip || is_named(options.may_skip, part) ||
+         std::ranges::any_of(options.may_lack, [&](const std::string& capability) {
+           return reason.starts_with("needs " + capability + ":");
+         });
 }
 
 int sum_up(const std::vector<Outcome>& outcomes, const TestOptions& options) {
@@ -210,13 +256,17 @@ int sum_up(const std::vector<Outcome>& outcomes, const TestOptions& options) {
     failed += outcome.verdict == Verdict::failed ? 1U : 0U;
     if (outcome.verdict == Verdict::skipped) {
       ++skipped;
-      const bool excused = outcome.excused || is_named(options.may_skip, outcome.name);
-      if (options.fail_on_skip && !excused) ++not_excused;
+      if (!outcome.excused && !may_skip(options, outcome.name, outcome.reason)) ++not_excused;
     }
     show(line_of(outcome));
+    for (const SkippedTest& test : outcome.skipped_tests) {
+      show(fmt::format("    skipped {}: {}\n", printable(test.name), printable(test.reason)));
+      if (!may_skip(options, outcome.name, test.reason)) ++not_excused;
+    }
   }
   show(fmt::format("  {:<21} {:>12}\n", "together", duration(total)));
-  if (not_excused > 0) show("A skipped part counts as failed here.\n");
+  if (not_excused > 0)
+    show("A skip counts as a failure here, unless --may-lack names the capability it needs.\n");
   show(fmt::format("{} passed, {} failed, {} skipped\n", passed, failed, skipped));
   return failed + not_excused > 0 ? 1 : 0;
 }

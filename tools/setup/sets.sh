@@ -2,8 +2,10 @@
 # shellcheck shell=bash
 
 sets_of_part() { # sets_of_part PART of ./lab test
-  case $1 in
+  case ${1%%:*} in
     style | tidy) echo build unit style ;;
+    lint) echo build unit style book api ;;
+    bench) echo build unit queues etcd chats ;;
     unit | seeds | programs | slow) echo build unit exercise clang ;;
     debian) echo build debian ;;
     exercises) echo build unit exercise book ;; # the book's Node runs the cores in TypeScript
@@ -58,7 +60,7 @@ sets_of() {
       case " $* " in *" --list "* | *" --help "* | *" -h "*) echo build; return ;; esac
       local all=$*
       while [ $# -gt 0 ]; do
-        case $1 in --may-skip | --begin-within) shift ;; -*) ;; *) parts="$parts $1" ;; esac
+        case $1 in --may-skip | --may-lack | --begin-within) shift ;; -*) ;; *) parts="$parts $1" ;; esac
         [ $# -eq 0 ] || shift
       done
       [ -n "$parts" ] || parts=$(awk -v all=" $all " '

@@ -81,4 +81,15 @@ TEST(Chat, ASlowLineGetsItLater) {
   EXPECT_EQ(server.heard(bob), (Numbers{1, 2}));
 }
 
+TEST(Chat, BobCatchingUpSendsAnnNoDuplicates) {
+  Server server;
+  server.join(ann);
+  server.join(bob);
+  server.line_is_full(bob, true);
+  server.say(ann, "Who has the lake?");
+  server.say(ann, "Anybody?");
+  server.line_is_full(bob, false);
+  EXPECT_EQ(server.heard(ann), (Numbers{1, 2}));
+}
+
 }  // namespace chat

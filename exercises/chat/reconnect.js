@@ -1,0 +1,27 @@
+// A reconnecting WebSocket client, to paste into the browser's console on the chat's page.
+// It solves the exercise in the chapter "WebSockets".
+// ANCHOR: client
+function follow(position = {}, delayMs = 300) {
+  // ANCHOR: connect
+  const socket = new WebSocket(`ws://${location.host}/chat`);
+  socket.onopen = () => {
+    socket.send(JSON.stringify({ type: 'join', room: 'darkroom', name: 'Bob', ...position }));
+  };
+  // ANCHOR_END: connect
+  socket.onmessage = ({ data }) => {
+    const event = JSON.parse(data);
+    if (event.type === 'joined') {
+      position = { log: event.log, after: event.first - 1 };
+      delayMs = 300;
+    } else if (event.type === 'message') {
+      position.after = event.number;
+      console.log(`${event.number} ${event.from}: ${event.text}`);
+    }
+  };
+  socket.onclose = () => {
+    const jitter = 0.5 + Math.random() / 2;
+    setTimeout(() => follow(position, Math.min(2 * delayMs, 5000)), delayMs * jitter);
+  };
+}
+follow();
+// ANCHOR_END: client

@@ -1,6 +1,7 @@
 lab_library(sim
-  SOURCES arguments.cpp campaign.cpp disk_use.cpp fault.cpp file_system.cpp machine.cpp network.cpp
-    plan.cpp program.cpp swarm.cpp text.cpp trace_hash.cpp trace_replay.cpp transcript.cpp world.cpp
+  SOURCES arguments.cpp campaign.cpp disk_use.cpp explain.cpp fault.cpp file_system.cpp machine.cpp network.cpp
+    plan.cpp program.cpp sentences.cpp shrink.cpp swarm.cpp text.cpp trace_hash.cpp trace_replay.cpp
+    transcript.cpp world.cpp
   USES core wire disk)
 # A browser and WASI have no processes.
 if(LAB_WASM)
@@ -12,7 +13,8 @@ endif()
 # The parts; then whole runs, of the toy.
 lab_test(sim_parts_test
   SOURCES alarm_test.cpp arguments_test.cpp campaign_test.cpp clock_test.cpp disk_use_test.cpp
-    event_queue_test.cpp file_system_test.cpp network_test.cpp plan_test.cpp text_test.cpp
+    event_queue_test.cpp explain_test.cpp file_system_test.cpp network_test.cpp plan_test.cpp
+    text_test.cpp
   LINKS sim wire_json)
 lab_test(sim_world_test SLOW
   SOURCES bug_test.cpp fault_test.cpp heal_test.cpp program_test.cpp search_test.cpp swarm_test.cpp

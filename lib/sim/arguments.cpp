@@ -78,6 +78,14 @@ class Parser {
       arguments_.json = true;
       return true;
     }
+    if (name == "--explain") {
+      arguments_.explain = true;
+      return true;
+    }
+    if (name == "--shrink") {
+      arguments_.shrink = true;
+      return true;
+    }
     if (is_subject(name)) return take_subject(name);
     if (name != "--seeds" && name != "--seed" && name != "--plan" && name != "--trace" &&
         name != "--exhaustive" && name != "--jobs" && name != "--seed-seconds" && name != "--set") {
@@ -151,6 +159,10 @@ class Parser {
     if (a.about && (a.command != Command::replay || a.trace || a.json)) {
       return fail("--" + std::string(subject_) + " is for replay, of a seed or a plan, as text");
     }
+    if (a.explain && (a.command != Command::replay || a.trace || a.json)) {
+      return fail("--explain is for replay, of a seed or a plan, as text");
+    }
+    if (a.shrink && a.command != Command::plan) return fail("--shrink is for plan --seed N");
     if (!a.settings.empty() && (a.plan || a.trace)) {
       return fail("--set is for seeds and searches: a plan has its options");
     }
@@ -196,6 +208,7 @@ std::string usage(std::string_view program, std::string_view system, std::string
   text += call + "sim --exhaustive DEPTH [--json]       try every order of events from the start\n";
   text += call + "replay --seed N [--json]              one run as a transcript\n";
   text += call + "replay --plan FILE [--json]\n";
+  text += call + "replay --seed N --explain             its first violation, shrunk, in 40 lines\n";
   if (!subject.empty()) {
     const std::string thing(subject);
     text += call + "replay --seed N --" + thing + " N" + std::string(15 - thing.size(), ' ') +
@@ -203,6 +216,7 @@ std::string usage(std::string_view program, std::string_view system, std::string
   }
   text += call + "replay --trace FILE [--json]          what a program recorded, step by step\n";
   text += call + "plan --seed N                         the plan that a seed becomes\n";
+  text += call + "plan --seed N --shrink                only the lines that its violation needs\n";
   text += call + "hashes --seeds A..B [--jobs N]        the trace hash of each seed\n\n";
   text +=
       "--set OPTION=VALUE, any number of times, fixes an option of the system in every seed or\n";

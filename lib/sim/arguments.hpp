@@ -36,6 +36,8 @@ struct Arguments {
   Settings settings;
   bool json = false;
   bool first = false;  // stop at the first violation
+  bool explain = false;
+  bool shrink = false;
 };
 
 /// What `words` (without the program's name) ask for. `subject`: what a replay can tell of alone,

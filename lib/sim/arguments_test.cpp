@@ -40,6 +40,14 @@ TEST(ArgumentsTest, TakesEveryCommandOfTheHelp) {
   EXPECT_EQ(parse({"sim", "--help"})->command, Command::help);
 }
 
+TEST(ArgumentsTest, ExplainsAReplayAndShrinksAPlan) {
+  EXPECT_TRUE(parse({"replay", "--seed", "1", "--explain"})->explain);
+  EXPECT_TRUE(parse({"plan", "--seed", "1", "--shrink"})->shrink);
+  EXPECT_EQ(refusal({"replay", "--trace", "t", "--explain"}),
+            "--explain is for replay, of a seed or a plan, as text");
+  EXPECT_EQ(refusal({"replay", "--seed", "1", "--shrink"}), "--shrink is for plan --seed N");
+}
+
 TEST(ArgumentsTest, SaysWhatIsWrongWithAValue) {
   const std::string seeds = "--seeds wants A..B, from A to B, at most 10000000 of them";
   for (const std::string_view text : {"", "5", "5..", "..5", "8..3", "1...3", "a..b", "-1..3",

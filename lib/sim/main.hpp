@@ -25,6 +25,25 @@ std::expected<RunResult, std::string> run_plan(const Plan& plan, Transcript* tra
   return world->result();
 }
 
+template <System S>
+std::expected<RunResult, std::string> run_plan_until(const Plan& plan, core::Instant until) {
+  auto world = World<S>::make(plan);
+  if (!world) return std::unexpected(std::move(world).error());
+  world->leave_hash_out();
+  world->run_to_violation(until);
+  return world->result();
+}
+
+/// Shows `observer` the run of a valid plan up to its first violation: for Program::narrate.
+template <System S>
+void observe_plan(const Plan& plan, Observer<typename S::Core, typename S::Client>& observer) {
+  auto world = World<S>::make(plan);
+  core::require(world.has_value(), "a plan that ran once runs again");
+  world->leave_hash_out();
+  world->show_to(&observer);
+  world->run_to_violation();
+}
+
 template <TellingSystem S>
 std::expected<Story, std::string> tell_plan(const Plan& plan, std::uint64_t number) {
   auto world = World<S>::make(plan);
@@ -45,6 +64,7 @@ Program program_of() {
     return draw_plan<S>(seed, settings);
   };
   program.run = run_plan<S>;
+  program.run_until = run_plan_until<S>;
   program.search = [](std::uint32_t depth, const Settings& settings,
                       Transcript* transcript) -> std::expected<SearchResult, std::string> {
     auto options = with_settings<S>(S::smallest(), settings);

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "sim/campaign.hpp"
+#include "sim/explain.hpp"
 #include "sim/trace_hash.hpp"
 #include "wire/to_json.hpp"
 
@@ -63,12 +64,13 @@ class Runner {
         if (arguments_.plan) return judge_plan();
         return arguments_.exhaustive ? search() : campaign();
       case Command::replay:
+        if (arguments_.explain) return print_shrunk();
         if (arguments_.about) return tell();
         return arguments_.trace ? replay_trace() : replay();
       case Command::hashes:
         return hashes();
       case Command::plan:
-        return print_plan();
+        return arguments_.shrink ? print_shrunk() : print_plan();
       case Command::help:
         break;
     }
@@ -104,6 +106,29 @@ class Runner {
     if (!plan) return refuse(plan.error());
     std::printf("%s", print(*plan).c_str());
     return exit_good;
+  }
+
+  /// The shrunk failure, as an explanation or as a plan.
+  int print_shrunk() const {
+    const auto plan = load_plan();
+    if (!plan) return refuse(plan.error());
+    const auto failure = find_and_shrink(program_, *plan, arguments_.seed_seconds);
+    if (!failure) return refuse(failure.error());
+    if (failure->result.checker == "core") {
+      std::fprintf(stderr, "%s\n", failure->result.what.c_str());
+      return core_failed;
+    }
+    if (arguments_.shrink) {
+      if (!failure->result.violated()) return refuse("no promise was broken: nothing to shrink");
+      std::printf("%s", print(failure->plan).c_str());
+      return exit_good;
+    }
+    if (!failure->result.violated()) {
+      print_line("no promise was broken");
+      return exit_good;
+    }
+    std::printf("%s", explain(program_, *plan, *failure, arguments_.seed_seconds).c_str());
+    return exit_violated;
   }
 
   std::vector<RunResult> run_all(Hashing hashing) const {

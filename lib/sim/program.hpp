@@ -58,6 +58,15 @@ struct Story {
   std::vector<std::string> lines;
 };
 
+/// A system's own description of a failing run, for `replay --explain`. Any part may be empty.
+struct Account {
+  std::string title;                // of a scripted run
+  std::vector<std::string> events;  // up to the violation; the earliest are omitted to fit
+  std::vector<std::string> state;   // a table of logs or replicas, at most 12 rows
+  std::string rule;                 // what should have held
+  std::string reading;              // the section of the book
+};
+
 /// A system, with its types hidden.
 struct Program {
   std::string system;
@@ -86,6 +95,12 @@ struct Program {
   /// The error is a sentence about the plan, or says that it has no such thing.
   std::function<std::expected<Story, std::string>(const Plan& plan, std::uint64_t number)> tell =
       {};
+  /// Like `run`, but stops at the first violation or once `until` has passed. Optional.
+  std::function<std::expected<RunResult, std::string>(const Plan& plan, core::Instant until)>
+      run_until = {};
+  /// Describes a plan whose first violation is `finding`. Without it, an explanation shows the
+  /// story from `tell`, or else the plan.
+  std::function<Account(const Plan& plan, const Finding& finding)> narrate = {};
 };
 
 /// The whole program; the result is its exit code.

@@ -65,6 +65,12 @@ class World {
     }
   }
 
+  /// Stops at the first violation, even one that a run survives, or once `until` has passed.
+  void run_to_violation(core::Instant until = core::Instant::max()) {
+    while (step() && now_ <= until && checker_.noted().empty()) {
+    }
+  }
+
   /// Gives the run up as endless after so many events: more than any has that comes to rest.
   void give_up_after(std::uint64_t events) { max_events_ = events; }
 

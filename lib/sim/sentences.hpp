@@ -1,0 +1,20 @@
+// The lines of a plan in English, for explanations.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "sim/plan.hpp"
+
+namespace sim {
+
+/// "node 1", or "nodes 1, 2 and 4".
+std::string node_list(const std::vector<core::NodeId>& nodes);
+
+/// In the past tense and without a period: "node 2 was paused for 300 ms".
+std::string sentence_of(const Action& action);
+
+/// One event of an explanation: "  1.250s  SENTENCE".
+std::string timed(core::Instant at, const std::string& sentence);
+
+}  // namespace sim

@@ -58,9 +58,14 @@ class Bench {
     return config;
   }
 
+  /// Each write is durable at once, so a node that waits for its disk replies in the same call.
   core::Ready<Protocol> step(const core::Input<Protocol>& input) {
     core::Ready<Protocol> ready;
     node_.step(now_, input, ready);
+    for (std::size_t synced = 0; synced < ready.writes.size();) {
+      const core::Write<Protocol>& write = ready.writes[synced++];
+      node_.step(now_, core::Persisted{write.lane, write.seq}, ready);
+    }
     answered_ += ready.replies.size();
     return ready;
   }

@@ -1,3 +1,5 @@
+lab_library(raft_narrator SOURCES narrator.cpp rule.cpp LINKS raft_core sim)
+
 lab_program(raft_sim
   SOURCES raft_sim_main.cpp raft_sim.cpp raft_laws.cpp raft_step.cpp node_log.cpp replay.cpp
           election_laws.cpp reply_laws.cpp replication_laws.cpp answer_laws.cpp answer_reads.cpp
@@ -10,7 +12,10 @@ if(LAB_SIM_ONLY)
 endif()
 
 # Any core of the cluster, judged by its promises alone: built once for all of them.
-lab_library(raft_any_sim SOURCES any_program.cpp promises.cpp raft_sim.cpp kv_history.cpp LINKS raft_core sim check)
+lab_library(raft_rules SOURCES rules.cpp rules_commit.cpp rules_log.cpp LINKS raft_narrator)
+lab_library(raft_any_sim
+  SOURCES any_program.cpp promises.cpp raft_sim.cpp kv_history.cpp scripted_cluster.cpp scripts.cpp
+  LINKS raft_rules check)
 
 # The stages: raft_1-election_sim and so on. They are built on demand.
 foreach(stage IN ITEMS 1-election 2-log 3-disk)
@@ -30,6 +35,11 @@ lab_test(step_laws_test SLOW
   SOURCES step_laws_test.cpp answer_laws.cpp answer_reads.cpp member_laws.cpp transfer_laws.cpp
           raft_step.cpp replay.cpp
   LINKS raft_core sim)
+lab_test(raft_rules_test SLOW SOURCES rules_test.cpp ../stages/3-disk/node.cpp LINKS raft_any_sim)
+if(TARGET raft_rules_test)
+  target_include_directories(raft_rules_test BEFORE PRIVATE ../stages/3-disk)
+  target_compile_definitions(raft_rules_test PRIVATE LAB_ROOT="${PROJECT_SOURCE_DIR}")
+endif()
 lab_test(locks_test SOURCES locks_test.cpp LINKS raft_locks_core)
 lab_test(raft_scenario_test SOURCES scenario_test.cpp LINKS raft_story)
 lab_test(raft_http_test

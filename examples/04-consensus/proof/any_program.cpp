@@ -5,8 +5,10 @@
 #include "any_raft.hpp"
 #include "client_wire.hpp"
 #include "messages_wire.hpp"
+#include "narrate_plan.hpp"
 #include "promises.hpp"
 #include "raft_sim.hpp"
+#include "scripts.hpp"
 #include "sim/main.hpp"
 
 namespace raft {
@@ -62,7 +64,8 @@ sim::Program any_program(std::uint32_t judged, std::string flags) {
   sim::Program program = sim::program_of<AnySystem>();
   program.promises.assign(all_promises.begin(), all_promises.begin() + judged);
   program.flags = std::move(flags);
-  return program;
+  program.narrate = narrate_plan<AnySystem>;
+  return with_scripts(program);
 }
 
 }  // namespace raft

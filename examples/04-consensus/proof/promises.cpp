@@ -1,55 +1,25 @@
 #include "promises.hpp"
 
-#include <algorithm>
-
 #include "raft_sim.hpp"
 
 namespace raft {
 
-namespace {
+Promises::Promises(const Options& options)
+    : nodes_(options.nodes), rules_(options.nodes, System::config(options, {1}).machine) {}
 
-std::optional<Term> sent_in(const Message& message) {
-  return std::visit(
-      [](const auto& sent) -> std::optional<Term> {
-        if constexpr (requires { sent.term; }) return sent.term;
-        return {};
-      },
-      message);
-}
+// ---- What nodes do ------------------------------------------------------------------------------
 
-}  // namespace
-
-Promises::Promises(const Options& options) : nodes_(options.nodes) {}
-
-// ---- Who leads ----------------------------------------------------------------------------------
-
-/// Only a leader sends AppendEntries, and it names its term.
 void Promises::on_ready(core::NodeId node, const core::Ready<Protocol>& ready) {
-  for (const core::Send<Protocol>& sent : ready.messages) {
-    if (const auto term = sent_in(sent.message)) see_term(node, *term);
-    const auto* append = std::get_if<AppendEntries>(&sent.message);
-    if (append == nullptr) continue;
-    const core::NodeId leader = leaders_.try_emplace(append->term, node).first->second;
-    if (leader == node) continue;
-    blame(Guarantee::one_leader, "node " + std::to_string(leader.value) + " and node " +
-                                     std::to_string(node.value) + " both lead in term " +
-                                     std::to_string(append->term.value));
+  constexpr std::array by_group = {Guarantee::one_leader, Guarantee::linearizable,
+                                   Guarantee::survives_restart};
+  for (Rules::Violation& violation : rules_.on_output(node, ready)) {
+    blame(by_group.at(std::to_underlying(violation.group)), std::move(violation.what));
   }
-}
-
-/// A node that forgets its term has forgotten for whom it voted there, too.
-void Promises::see_term(core::NodeId node, Term term) {
-  Term& known = terms_[node];
-  if (term < known) {
-    blame(Guarantee::survives_restart,
-          "node " + std::to_string(node.value) + " was in term " + std::to_string(known.value) +
-              ", came back, and says that it is in term " + std::to_string(term.value));
-  }
-  known = std::max(known, term);
 }
 
 void Promises::on_step(core::NodeId node, const core::Input<Protocol>& input,
                        const core::Ready<Protocol>&) {
+  rules_.on_input(node, input);
   const bool starts = std::holds_alternative<core::Start<Protocol>>(input);
   if (starts && !started_.insert(node).second) has_restarted_ = true;
   const auto* received = std::get_if<core::Receive<Protocol>>(&input);
@@ -116,7 +86,9 @@ std::optional<std::string> Promises::unserved() const {
 
 void Promises::on_overdue() {
   const Guarantee what = is_led() ? Guarantee::changes_made : Guarantee::leader_again;
-  blame(what, "long after the faults have ended " + unserved().value_or("all is well"));
+  const Rule rule = is_led() ? Rule::replication_liveness : Rule::election_liveness;
+  blame(what, violation_of(
+                  rule, "long after the faults have ended " + unserved().value_or("all is well")));
   at_end();
 }
 
@@ -125,11 +97,10 @@ void Promises::at_end() {
   if (auto wrong = history_.what_is_wrong()) blame(Guarantee::linearizable, std::move(*wrong));
 }
 
-std::vector<sim::Tally> Promises::tallies() const { return {{"leaders", leaders_.size()}}; }
+std::vector<sim::Tally> Promises::tallies() const { return {{"leaders", rules_.leaders()}}; }
 
 void Promises::add_to(core::Digest& digest) const {
-  for (const auto& [term, node] : leaders_) digest.add(term).add(node);
-  for (const auto& [node, term] : terms_) digest.add(node).add(term);
+  rules_.add_to(digest);
   for (const auto& [term, nodes] : hearing_) digest.add(term).add(std::uint64_t{nodes.size()});
   for (const auto& [call, place] : calls_) {
     digest.add(call.first).add(call.second).add(std::uint64_t{place});

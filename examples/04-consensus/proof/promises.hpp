@@ -16,6 +16,7 @@
 #include "client.hpp"
 #include "core/digest.hpp"
 #include "kv_history.hpp"
+#include "rules.hpp"
 #include "sim/promises.hpp"
 
 namespace raft {
@@ -65,14 +66,12 @@ class Promises final : public sim::Promises<Protocol, ClientProtocol, Guarantee,
 
  private:
   void blame(Guarantee guarantee, std::string what);
-  void see_term(core::NodeId node, Term term);
   bool is_led() const;
 
   std::uint64_t nodes_;
+  Rules rules_;
   std::set<core::NodeId> started_;
   bool has_restarted_ = false;                      // any of the nodes, ever
-  std::map<Term, core::NodeId> leaders_;            // that have said so
-  std::map<core::NodeId, Term> terms_;              // that each node was in last, as it said
   std::map<Term, std::set<core::NodeId>> hearing_;  // since the heal: who hears that leader
   kv::History history_;                             // what clients saw
   std::map<std::pair<sim::ClientId, core::RequestId>, std::size_t> calls_;  // in it

@@ -1,0 +1,280 @@
+#include "narrator.hpp"
+
+#include <algorithm>
+#include <array>
+#include <charconv>
+#include <utility>
+
+#include "sim/sentences.hpp"
+
+namespace raft {
+
+namespace {
+
+/// As a follower would: a conflicting entry takes those after it along.
+void place_entry(std::vector<Term>& log, Position entry) {
+  if (entry.index == 0 || entry.index > max_simulated_index) return;
+  if (entry.index <= log.size() && log[entry.index - 1] == entry.term) return;
+  if (entry.index > log.size() || log[entry.index - 1] != Term{}) log.resize(entry.index);
+  log[entry.index - 1] = entry.term;
+}
+
+std::string column(std::string text, std::size_t width) {
+  text.resize(std::max(width, text.size() + 1), ' ');
+  return text;
+}
+
+/// The first index that a violation names; 0 if it names none.
+Index index_named_in(std::string_view violation) {
+  Index index = 0;
+  for (const std::string_view word : {"entry ", "index "}) {
+    const std::size_t at = violation.find(word);
+    if (at == std::string_view::npos) continue;
+    std::from_chars(violation.data() + at + word.size(), violation.data() + violation.size(),
+                    index);
+  }
+  return index;
+}
+
+}  // namespace
+
+// ---- Collecting events --------------------------------------------------------------------------
+
+void Narrator::note(core::Instant at, const std::string& sentence) {
+  events_.push_back({at, {}, sentence, {}});
+}
+
+/// Between two lasting events, only a node's latest progress on each topic is kept.
+void Narrator::add(core::NodeId node, const std::string& sentence, const std::string& topic) {
+  for (auto event = events_.end(); !topic.empty() && event != events_.begin();) {
+    if ((--event)->topic.empty()) break;
+    if (event->topic != topic || event->nodes.front() != node) continue;
+    events_.erase(event);
+    break;
+  }
+  events_.push_back({now_, {node}, sentence, topic});
+}
+
+void Narrator::on_input(core::Instant at, core::NodeId node, const core::Input<Protocol>& input) {
+  now_ = at;
+  const bool is_new = replicas_.try_emplace(node).second;
+  if (const auto* start = std::get_if<core::Start<Protocol>>(&input)) {
+    if (!is_new) on_restart(node, start->recovered);
+  } else if (const auto* received = std::get_if<core::Receive<Protocol>>(&input)) {
+    on_receive(node, received->from, received->message);
+  }
+}
+
+void Narrator::on_restart(core::NodeId node, const core::Recovered<Protocol>& recovered) {
+  Replica& self = replicas_[node] = {};
+  TermAndVote state;
+  const auto restore = [&](const std::vector<Record>& records) {
+    on_write(node, records);
+    for (const Record& record : records) {
+      if (const auto* stored = std::get_if<TermAndVote>(&record)) state = *stored;
+    }
+  };
+  restore(recovered.snapshot);
+  for (const auto& write : recovered.log) restore(write.records);
+  self.term = state.current_term;
+  const std::string vote =
+      state.voted_for.value == 0 ? "no vote" : "vote for " + label(state.voted_for);
+  add(node, "restarted; on disk: " + label(self.term) + ", " + vote + ", log up to " +
+                index_label(self.log.size()));
+}
+
+/// Messages are described when they are sent. Only late and duplicate ones are described again.
+void Narrator::on_receive(core::NodeId node, core::NodeId from, const Message& message) {
+  Replica& self = replicas_[node];
+  const Term term = sender_term(message).value_or(self.term);
+  const bool is_late = term < self.term;
+  const auto received = [&](const std::string& what) {
+    add(node, "received " + what + " from " + label(from) + ", sent in " + label(term),
+        "received from " + label(from));
+  };
+  if (const auto* voted = std::get_if<Voted>(&message); voted && voted->granted) {
+    if (is_late) return received("a late vote");
+    if (!self.voters.insert(from).second) received("a duplicate vote");
+  } else if (const auto* ack = std::get_if<Appended>(&message); ack && is_late) {
+    received("a late acknowledgement of " + index_label(ack->match_index));
+  } else if (std::holds_alternative<RequestVote>(message) && is_late) {
+    received("a late RequestVote");
+  } else if (term > self.term && self.role == "leader") {
+    received("a message with a newer term");
+  } else if (const auto* append = std::get_if<AppendEntries>(&message)) {
+    const Index last = append->prev_log_index + append->entries.size();
+    if (is_late || (term == self.term && last < self.acknowledged)) {
+      received("a late AppendEntries up to " + index_label(last));
+    }
+  }
+}
+
+void Narrator::on_output(core::Instant at, core::NodeId node, const core::Ready<Protocol>& ready) {
+  now_ = at;
+  for (const auto& write : ready.writes) {
+    if (write.lane == core::Lane::control) on_write(node, write.records);
+  }
+  for (const auto& sent : ready.messages) on_send(node, sent.to, sent.message);
+  for (const auto& reply : ready.replies) {
+    if (const auto* executed = std::get_if<Executed>(&reply.result)) {
+      const bool is_write = std::holds_alternative<kv::Stored>(executed->answer);
+      add(node, is_write ? "told a client that its write is stored" : "answered a client", "reply");
+    } else if (replicas_[node].role == "leader" && std::holds_alternative<Refused>(reply.result)) {
+      add(node, "rejected a client's request", "reply");
+    }
+  }
+}
+
+void Narrator::on_write(core::NodeId node, const std::vector<Record>& records) {
+  std::vector<Term>& log = replicas_[node].log;
+  for (const Record& record : records) {
+    if (const auto* head = std::get_if<SnapshotHead>(&record)) {
+      place_entry(log, {head->last_included_term, head->last_included_index});
+    }
+    const auto* part = std::get_if<LogFrom>(&record);
+    if (part == nullptr || part->first == 0 || part->first > max_simulated_index) continue;
+    has_disks_ = true;
+    if (part->first <= log.size() && replicas_[node].term != Term{}) {  // not during recovery
+      add(node, "overwrote its log from " + index_label(part->first), "overwrite");
+    }
+    log.resize(part->first - 1);
+    for (const Entry& entry : part->entries) log.push_back(entry.term);
+  }
+}
+
+void Narrator::on_send(core::NodeId node, core::NodeId to, const Message& message) {
+  Replica& self = replicas_[node];
+  const Term term = sender_term(message).value_or(self.term);
+  if (term != self.term) self = {term, "follower", self.log, self.commit, 0, {}};
+  if (const auto* request = std::get_if<RequestVote>(&message)) {
+    if (std::exchange(self.role, "candidate") == "candidate") return;
+    const Position last{request->last_log_term, request->last_log_index};
+    if (!has_disks_) place_entry(self.log, last);
+    add(node,
+        "started an election for " + label(term) +
+            (last.index == 0 ? "" : " with last entry " + label(last)),
+        "election");
+  } else if (const auto* voted = std::get_if<Voted>(&message)) {
+    const std::string ballot = label(to) + " in " + label(term);
+    if (voted->granted) return add(node, "voted for " + ballot);
+    add(node, "refused to vote for " + ballot, "refusal");
+  } else if (const auto* append = std::get_if<AppendEntries>(&message)) {
+    on_append(node, *append);
+  } else if (const auto* ack = std::get_if<Appended>(&message)) {
+    on_ack(node, to, *ack);
+  } else if (const auto* mismatch = std::get_if<Mismatch>(&message)) {
+    add(node,
+        "reported a mismatch at " + index_label(mismatch->prev_log_index) + " to " + label(to),
+        "mismatch");
+  } else if (const auto* snapshot = std::get_if<InstallSnapshot>(&message)) {
+    add(node,
+        "sent " + label(to) + " a snapshot up to " + index_label(snapshot->last_included_index),
+        "snapshot");
+  }
+}
+
+void Narrator::on_append(core::NodeId node, const AppendEntries& append) {
+  Replica& self = replicas_[node];
+  if (std::exchange(self.role, "leader") != "leader") {
+    add(node, "became leader of " + label(append.term));
+    leader_logs_[append.term] = self.log;
+    std::erase(leader_logs_[append.term], append.term);  // written, but not sent yet
+  }
+  std::vector<Term>& log = leader_logs_[append.term];
+  const Index before = log.size();
+  Index index = append.prev_log_index;
+  for (const Entry& entry : append.entries) place_entry(log, {entry.term, ++index});
+  if (!has_disks_) self.log = log;
+  if (log.size() > before) {
+    add(node, "sent new entries up to " + label(Position{log.back(), log.size()}), "append");
+  }
+  if (std::exchange(self.commit, append.leader_commit) != append.leader_commit) {
+    add(node, "announced commit " + index_label(self.commit), "commit");
+  }
+}
+
+void Narrator::on_ack(core::NodeId node, core::NodeId to, const Appended& ack) {
+  Replica& self = replicas_[node];
+  self.role = "follower";
+  const std::vector<Term>& log = leader_logs_[ack.term];
+  const bool is_to_leader = replicas_[to].term == ack.term;
+  if (ack.match_index <= self.acknowledged && is_to_leader) return;
+  self.acknowledged = ack.match_index;
+  for (Index i = 0; !has_disks_ && i < std::min<Index>(ack.match_index, log.size()); ++i) {
+    place_entry(self.log, {log[i], i + 1});
+  }
+  add(node,
+      "acknowledged up to " + index_label(ack.match_index) + " to " + label(to) + " in " +
+          label(ack.term),
+      "ack");
+}
+
+// ---- The account --------------------------------------------------------------------------------
+
+/// Joins equal sentences of different nodes. If there are too many, drops the oldest routine ones.
+std::vector<std::string> Narrator::sentences() const {
+  constexpr auto routine = std::to_array<std::string_view>({"append", "refusal", "reply"});
+  constexpr std::ptrdiff_t screen = 24;
+  constexpr std::size_t always_shown = 8;
+  std::vector<Event> joined;
+  for (const Event& event : events_) {
+    if (joined.empty() || event.nodes.empty() || joined.back().sentence != event.sentence) {
+      joined.push_back(event);
+    } else if (std::ranges::count(joined.back().nodes, event.nodes.front()) == 0) {
+      joined.back().nodes.push_back(event.nodes.front());
+    }
+  }
+  std::ptrdiff_t excess = std::ssize(joined) - screen;
+  std::vector<std::string> lines;
+  for (std::size_t i = 0; i < joined.size(); ++i) {
+    Event& event = joined[i];
+    const bool is_routine = std::ranges::count(routine, event.topic) > 0;
+    if (is_routine && i + always_shown < joined.size() && excess-- > 0) continue;
+    std::ranges::stable_sort(event.nodes);
+    const std::string subject = event.nodes.empty() ? "*" : sim::node_list(event.nodes);
+    lines.push_back(sim::timed(event.at, subject + " " + event.sentence));
+  }
+  return lines;
+}
+
+/// Up to twelve indexes, around the one that the violation names.
+std::vector<std::string> Narrator::table(const std::string& violation) const {
+  constexpr Index width = 12;
+  Index last = 0;
+  for (const auto& [node, self] : replicas_) last = std::max<Index>(last, self.log.size());
+  const Index named = index_named_in(violation);
+  if (named > 0 && named < last) last = std::min(last, std::max(width, named + width / 3));
+  const Index first = last > width ? last - width + 1 : 1;
+  std::vector<std::string> rows = {column("          last seen as", 32) +
+                                   (last > 0 ? "index  " : "")};
+  for (Index i = first; i <= last; ++i) rows.back() += column(std::to_string(i), 5);
+  for (const auto& [node, self] : replicas_) {
+    rows.push_back(column("  " + label(node) + "  " + self.role + " in " + label(self.term), 39));
+    if (first > 1 && self.log.size() < first)
+      rows.back() += "(ends at " + index_label(self.log.size()) + ")";
+    for (Index i = first; i <= last && i <= self.log.size(); ++i) {
+      const Term term = self.log[i - 1];
+      rows.back() += column(term == Term{} ? "?" : 't' + std::to_string(term.value), 5);
+    }
+  }
+  if (last > 0) {
+    rows.push_back(std::string("  (t1 is an entry of term 1; logs as ") +
+                   (has_disks_ ? "handed to the disk)" : "each node sent or acknowledged them)"));
+  }
+  for (std::string& row : rows) row.erase(row.find_last_not_of(' ') + 1);
+  return rows;
+}
+
+sim::Account Narrator::account(const sim::Finding& finding) const {
+  sim::Account account;
+  account.events = sentences();
+  account.state = table(finding.what);
+  for (const RuleText& rule : rule_texts()) {
+    if (!finding.what.starts_with(rule.name)) continue;
+    account.rule = rule.requirement;
+    account.reading = std::string(rule.page) + ", \"" + std::string(rule.section) + "\"";
+  }
+  return account;
+}
+
+}  // namespace raft

@@ -1,0 +1,59 @@
+// Describes a failing run of any Raft core for `replay --explain`: elections, replication and
+// faults in sentences, without heartbeats, and then a table of the logs.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "rule.hpp"
+#include "sim/program.hpp"
+
+namespace raft {
+
+class Narrator {
+ public:
+  void on_input(core::Instant at, core::NodeId node, const core::Input<Protocol>& input);
+  void on_output(core::Instant at, core::NodeId node, const core::Ready<Protocol>& ready);
+  /// A fault, or a step of a script.
+  void note(core::Instant at, const std::string& sentence);
+
+  sim::Account account(const sim::Finding& finding) const;
+
+ private:
+  struct Event {
+    core::Instant at;
+    std::vector<core::NodeId> nodes;  // the subject of the sentence; none for a note
+    std::string sentence;
+    std::string topic;  // a node's next event on the same topic replaces it; empty: it stays
+  };
+
+  struct Replica {
+    Term term;
+    std::string role = "follower";
+    std::vector<Term> log;  // index i is at [i - 1]; term 0: unknown
+    Index commit = 0;
+    Index acknowledged = 0;         // in this term
+    std::set<core::NodeId> voters;  // in this term
+  };
+
+  void add(core::NodeId node, const std::string& sentence, const std::string& topic = {});
+  void on_restart(core::NodeId node, const core::Recovered<Protocol>& recovered);
+  void on_receive(core::NodeId node, core::NodeId from, const Message& message);
+  void on_send(core::NodeId node, core::NodeId to, const Message& message);
+  void on_append(core::NodeId node, const AppendEntries& append);
+  void on_ack(core::NodeId node, core::NodeId to, const Appended& ack);
+  void on_write(core::NodeId node, const std::vector<Record>& records);
+  std::vector<std::string> sentences() const;
+  std::vector<std::string> table(const std::string& violation) const;
+
+  core::Instant now_;
+  std::vector<Event> events_;
+  std::map<core::NodeId, Replica> replicas_;
+  std::map<Term, std::vector<Term>> leader_logs_;
+  bool has_disks_ = false;  // then the logs come from writes, and otherwise from messages
+};
+
+}  // namespace raft

@@ -1,0 +1,72 @@
+// The rules of Raft that can be checked from outside a node: their names, what they require, and
+// where the book explains them. rules.hpp checks them.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+
+#include "messages.hpp"
+
+namespace raft {
+
+enum class Rule : std::uint8_t {
+  // Elections.
+  election_safety,
+  one_vote_per_term,
+  majority_vote,
+  term_check,
+  // The log.
+  leader_append_only,
+  log_matching,
+  leader_completeness,
+  state_machine_safety,
+  election_restriction,
+  consistency_check,
+  keep_acknowledged,
+  commit_rule,
+  current_term_commit,
+  linearizable_reads,
+  // The disk.
+  persist_before_replying,
+  persistent_state,
+  // Progress after the faults have ended, which promises.hpp checks.
+  election_liveness,
+  replication_liveness,
+};
+
+struct RuleText {
+  std::string_view name;
+  std::string_view requirement;
+  std::string_view page;     // of the book
+  std::string_view section;  // a heading on that page
+};
+
+/// In the order of Rule.
+std::span<const RuleText> rule_texts();
+
+/// "RULE NAME: sentence".
+std::string violation_of(Rule rule, const std::string& sentence);
+
+/// An entry of a log. The greater of two last entries belongs to the more up-to-date log.
+struct Position {
+  Term term;
+  Index index = 0;
+
+  friend auto operator<=>(const Position&, const Position&) = default;
+};
+
+/// No simulated log is longer, so a higher index is a mistake and must not be allocated.
+inline constexpr Index max_simulated_index = 100'000;
+
+/// The term that the sender was in, if the message shows it.
+std::optional<Term> sender_term(const Message& message);
+
+std::string label(core::NodeId node);  // "node 1"
+std::string label(Term term);          // "term 2"
+std::string label(Position entry);     // "index 3 (term 2)"
+std::string index_label(Index index);  // "index 3"
+
+}  // namespace raft

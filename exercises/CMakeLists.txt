@@ -33,6 +33,11 @@ target_compile_options(store_levels PRIVATE ${LAB_WARNINGS})
 target_include_directories(store_levels PUBLIC ${CMAKE_CURRENT_SOURCE_DIR} store-levels)
 target_link_libraries(store_levels PUBLIC store_core sim)
 
+# With line tables (-g1, below), this lets a check name the line at which a reader's code crashed.
+add_library(crash_trace OBJECT EXCLUDE_FROM_ALL crash_trace.cpp)
+target_compile_options(crash_trace PRIVATE ${LAB_WARNINGS})
+target_link_libraries(crash_trace PUBLIC ${CMAKE_DL_LIBS})
+
 # lab_mine(NAME FOLDER WHAT SYSTEM SURROUNDED_BY JUDGE): FOLDER/WHAT.cpp and its tests, and SYSTEM/mine_sim.cpp.
 function(lab_mine name folder what system surrounded_by judge)
   file(GLOB sources ${folder}/${what}.cpp ${folder}/${what}.hpp)  # or a header alone
@@ -43,15 +48,18 @@ function(lab_mine name folder what system surrounded_by judge)
   target_include_directories(mine_${name} BEFORE PUBLIC ${folder} $<$<STREQUAL:${system},queue>:${tools}>)
   target_include_directories(mine_${name} PUBLIC ${CMAKE_CURRENT_SOURCE_DIR} ${CMAKE_CURRENT_SOURCE_DIR}/${system})
   target_link_libraries(mine_${name} PUBLIC ${surrounded_by})
+  target_compile_options(mine_${name} PUBLIC -g1)
+  # An index past the end of a Raft log stops the run there, instead of reading garbage.
+  target_compile_definitions(mine_${name} PRIVATE $<$<STREQUAL:${system},consensus>:_GLIBCXX_ASSERTIONS>)
 
   add_executable(mine_${name}_sim EXCLUDE_FROM_ALL ${system}/mine_sim.cpp)
   target_compile_definitions(mine_${name}_sim PRIVATE MINE="${name}")
-  target_link_libraries(mine_${name}_sim PRIVATE mine_${name} ${judge})
+  target_link_libraries(mine_${name}_sim PRIVATE mine_${name} ${judge} crash_trace)
 
   if(GTest_FOUND AND EXISTS ${folder}/${what}_test.cpp)
     add_executable(mine_${name}_test EXCLUDE_FROM_ALL ${folder}/${what}_test.cpp)
-    target_compile_options(mine_${name}_test PRIVATE -O0 -g0)
-    target_link_libraries(mine_${name}_test PRIVATE mine_${name} GTest::gtest_main)
+    target_compile_options(mine_${name}_test PRIVATE -O0)
+    target_link_libraries(mine_${name}_test PRIVATE mine_${name} crash_trace GTest::gtest_main)
   endif()
 endfunction()
 

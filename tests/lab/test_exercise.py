@@ -50,17 +50,23 @@ class Exercise(LabTest):
         self.assertIn(EXERCISE.title_of_page, self.exercise("start"))
 
         shown = self.exercise("check", status=1)
-        self.assertIn("promises kept: 2 of 3, in 1,000 runs", shown)
+        self.assertIn("promises kept: 2 of 3, in 50 runs", shown)
+        self.assertTrue(shown.endswith("\nFAILED\n"))
         self.assertRegex(shown, r"broken +no-task-lost, in \d+ runs")
         [replay] = [line.split() for line in shown.splitlines() if "./lab replay" in line]
         told = self.lab(*replay[1:])
         self.assertEqual(told.returncode, 1, told.stderr)
         self.assertIn("broken: no-task-lost", told.stdout)
+        self.assertIn(told.stdout, shown)
+        self.assertLessEqual(len(told.stdout.splitlines()), 40)
+        again = self.exercise("check", status=1)
+        self.assertEqual(again[again.index("unit tests"):], shown[shown.index("unit tests"):])
 
         self.solve()
         shown = self.exercise("check")
         self.assertIn("promises kept: 3 of 3", shown)
         self.assertIn(commands.filled(EXERCISE.done), shown)
+        self.assertTrue(shown.endswith("\nPASSED\n"))
 
         self.break_the_syntax()
         shown = self.exercise("check", status=3)

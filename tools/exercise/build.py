@@ -4,6 +4,8 @@ import itertools
 import json
 import os
 import re
+import resource
+import signal
 import subprocess
 from collections.abc import Iterable
 from dataclasses import dataclass, field
@@ -17,6 +19,7 @@ BUILD = ROOT / "build" / "release"
 ALONE = ROOT / "tools" / "setup" / "alone"  # no other ./lab builds there meanwhile
 NOISE = r"\s*$|\s+at |\s+code: |}$|Node\.js v"  # in what Node says of an exception
 STEPS = 6  # of the build of one core, when all around it is built: three sources, and each linked
+HANG_SECONDS = 20  # of processor time, for the unit tests or one seed: then it is an endless loop
 
 
 @dataclass
@@ -32,6 +35,7 @@ class Tests:
     failed: list[str] = field(default_factory=list)  # in the order in which they ran
     crashed: str = ""  # what it last said
     first: str = ""  # what the first failure says, and where
+    errors: str = ""  # all of stderr
 
     @property
     def good(self) -> bool:
@@ -46,6 +50,7 @@ class Verdict:
     broke: dict[str, int] = field(default_factory=dict)  # promise: in how many of the seeds
     first: dict[str, dict] = field(default_factory=dict)  # what went wrong: the first such run
     crashed: str = ""
+    errors: str = ""  # all of stderr
 
     def kept(self) -> list[str]:
         """None when runs failed in another way: they were judged in part, so nobody knows."""
@@ -154,13 +159,16 @@ def led_to(before: list[str], error: str) -> list[str]:
 
 
 def run_tests(command: list[str]) -> Tests:
-    done = subprocess.run(command, cwd=ROOT, capture_output=True, text=True, check=False)
+    limit = (HANG_SECONDS, HANG_SECONDS + 1)
+    done = subprocess.run(command, cwd=ROOT, capture_output=True, text=True, errors="replace", check=False,
+                          preexec_fn=lambda: resource.setrlimit(resource.RLIMIT_CPU, limit))
     failed = list(dict.fromkeys(re.findall(r"\[  FAILED  \] \w+\.(\w+) \(", done.stdout)))
     passed = len(re.findall(r"\[       OK \]", done.stdout))
     crashed = ""
     if done.returncode not in (0, 1):
-        crashed = last_words(done.stderr or f"exit status {done.returncode}")
-    return Tests(passed, failed, crashed, first_failure(done.stdout))
+        cause = signal.strsignal(-done.returncode) if done.returncode < 0 else None
+        crashed = last_words(done.stderr or cause or f"exit status {done.returncode}")
+    return Tests(passed, failed, crashed, first_failure(done.stdout), done.stderr)
 
 
 def first_failure(words: str) -> str:
@@ -189,20 +197,36 @@ def simulator(command: list[str], settings: Iterable[str]) -> list[str]:
     return command + [word for setting in settings for word in ("--set", setting)]
 
 
-def simulate(simulator: list[str], promises: int, first: int, last: int) -> Verdict:
-    asked = ["--promises", str(promises), "sim", "--seeds", f"{first}..{last}", "--json"]
+def simulate(simulator: list[str], promises: int, first: int, last: int, *flags: str) -> Verdict:
+    asked = ["--promises", str(promises), "sim", "--seeds", f"{first}..{last}", "--json", *flags]
     done = subprocess.run(
-        simulator + asked, cwd=ROOT, capture_output=True, text=True, check=False
+        simulator + asked, cwd=ROOT, capture_output=True, text=True, errors="replace", check=False
     )
-    verdict = Verdict(seeds=last - first + 1)
+    verdict = Verdict(seeds=last - first + 1, errors=done.stderr)
     for line in done.stdout.splitlines():
-        told = json.loads(line)
+        report = re.search(r'\{"(seed\w*|system)":.*', line)
+        if not report:  # the reader's own debugging output
+            continue
+        told = json.loads(report[0])
+        verdict.seeds = told.get("seeds", verdict.seeds)
         if told.get("checker"):
             verdict.first.setdefault(told["checker"], told)
         verdict.broke.update(told.get("seeds_that_broke", {}))
     if not verdict.broke:
         verdict.crashed = last_words(done.stderr)
     return verdict
+
+
+def replay_command(simulator: list[str], promises: int, seed: int) -> list[str]:
+    return [*simulator, "--promises", str(promises), "replay", "--seed", str(seed)]
+
+
+def explain(replay: list[str]) -> str:
+    """The explanation of a failing seed; empty if the simulator has none."""
+    done = subprocess.run([*replay, "--explain", "--seed-seconds", str(HANG_SECONDS)], cwd=ROOT,
+                          capture_output=True, text=True, errors="replace", check=False)
+    explanation = re.search(r"(?s)Seed \d+[,:].*", done.stdout)  # after any debugging output
+    return explanation[0].rstrip() if explanation else ""
 
 
 def last_words(words: str) -> str:
@@ -216,13 +240,3 @@ def last_words(words: str) -> str:
     after = itertools.takewhile(lambda line: line.startswith("  "), lines[ends[0] + 1 :])
     shown = [*before[-8:], re.sub("^seed [0-9]+: ", "", lines[ends[0]]), *after]
     return "\n\n" + "\n".join(line[:300] for line in shown).replace(f"{ROOT}/", "")
-
-
-def together(one: Verdict, other: Verdict) -> Verdict:
-    both = Verdict(one.seeds + other.seeds, dict(one.broke), dict(one.first))
-    for promise, seeds in other.broke.items():
-        both.broke[promise] = both.broke.get(promise, 0) + seeds
-    for promise, run in other.first.items():
-        both.first.setdefault(promise, run)
-    both.crashed = one.crashed or other.crashed
-    return both

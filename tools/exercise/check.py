@@ -1,20 +1,23 @@
 """Is an answer right? And, for the makers: is every stage and exercise what it says it is?"""
 
-import random
 import sys
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass
 from functools import partial
+from pathlib import Path
 
 import build
 import commands
+import crashes
 import mine
 import stages
 from exercises import Exercise, read_exercises
 from stages import ROOT
 
-SEEDS = 500  # the same each time, and as many that nobody has seen
-PROCESS_SEEDS = 100  # the same when the core is a process, which takes about 0.1 s a seed
+SEEDS = 1_000  # always the same, so that unchanged code gets the same verdict
+PROCESS_SEEDS = 200  # when the core is a process, which takes about 0.1 s a seed
+SAMPLE = 20  # a failing check stops early, but runs 1/SAMPLE of the seeds to report on every promise
+DEATHS = ("abort", "crash", "hang")  # how the simulator reports a run that killed its process
 PROVEN_PROCESS_SEEDS = 20
 NOT_KEPT = 1
 PROOF = ROOT / ".lab" / "exercise"  # CMake looks here too
@@ -23,6 +26,7 @@ PROOF = ROOT / ".lab" / "exercise"  # CMake looks here too
 def check(exercise: Exercise) -> int:
     status = try_answer(exercise)
     commands.remember(commands.MINE / exercise.name, status == 0)
+    print("\nPASSED" if status == 0 else "\nFAILED")
     return status
 
 
@@ -38,20 +42,44 @@ def try_answer(exercise: Exercise) -> int:
     if built.error:
         print(f"It does not build:\n\n{built.error}")
         return mine.DOES_NOT_BUILD
-    tests = build.run_tests(tests_of(exercise, exercise.name, core))
-    tell_tests(tests)
+    folder = commands.MINE / exercise.name
+    tests_pass = try_tests(tests_of(exercise, exercise.name, core), folder, is_compiled=not core)
     promises = len(exercise.solution.keeps)
     simulator, seeds = compiled_simulator(exercise.name, exercise.solution), SEEDS
     if core:
         simulator, seeds = build.with_core(judge, core), PROCESS_SEEDS
-    fresh = random.randrange(1_000_000, 1_000_000_000, 1_000)
-    verdict = build.together(build.simulate(simulator, promises, 0, seeds - 1),
-                             build.simulate(simulator, promises, fresh, fresh + seeds - 1))
-    tell_promises(verdict, f"./lab replay {exercise.system.simulator} --mine {exercise.name}")
-    if not tests.good or verdict.broken() or verdict.crashed:
+    verdict = run_seeds(simulator, promises, seeds)
+    if verdict.crashed:
+        print(f"The simulator ended early: {verdict.crashed}", *crashes.places(verdict.errors, folder), sep="\n")
+        return NOT_KEPT
+    if not tests_pass and not verdict.broken():
+        print(f"The simulator found nothing more in {verdict.seeds:,} runs. Fix the unit tests first.")
+        return NOT_KEPT
+    tell_promises(verdict)
+    if verdict.broken():
+        explain_first(verdict, simulator, exercise)
         return NOT_KEPT
     print(f"\n{commands.filled(exercise.done)}")
     return 0
+
+
+def try_tests(command: list[str], folder: Path, is_compiled: bool) -> bool:
+    tests = build.run_tests(command)
+    tell_tests(tests)
+    if tests.crashed or "C++ exception" in tests.first:
+        stack = crashes.native_stack([*command, "--gtest_catch_exceptions=0"]) if is_compiled else tests.errors
+        for place in crashes.places(stack, folder):
+            print(place)
+    return tests.good
+
+
+def run_seeds(simulator: list[str], promises: int, seeds: int) -> build.Verdict:
+    limit = ("--seed-seconds", str(build.HANG_SECONDS))
+    verdict = build.simulate(simulator, promises, 0, seeds - 1, "--first", *limit)
+    if verdict.seeds >= seeds // SAMPLE or verdict.others():
+        return verdict
+    sample = build.simulate(simulator, promises, 0, seeds // SAMPLE - 1, *limit)
+    return verdict if sample.crashed else sample  # the earlier failure may be the cause of that crash
 
 
 def compiled_simulator(name: str, stage: stages.Stage) -> list[str]:
@@ -77,10 +105,7 @@ def tell_tests(tests: build.Tests) -> None:
         details = []
 
 
-def tell_promises(verdict: build.Verdict, replay: str) -> None:
-    if verdict.crashed:
-        print(f"The simulator ended early: {verdict.crashed}")
-        return
+def tell_promises(verdict: build.Verdict) -> None:
     print(f"promises kept: {len(verdict.kept())} of {len(verdict.broke)}, "
           f"in {verdict.seeds:,} runs")
     fared = "unknown" if verdict.others() else "kept   "
@@ -88,11 +113,20 @@ def tell_promises(verdict: build.Verdict, replay: str) -> None:
         print(f"  {fared} {promise}" if seeds == 0 else f"  broken  {promise}, in {seeds:,} runs")
     if others := verdict.others():
         print(f"  failed  some runs in another way: {', '.join(others)}")
-    for checker in verdict.broken()[:1]:
-        run = verdict.first[checker]
-        print(f"\n{checker}: {run['what']}")
-        about = f" --task {run['about']}" if "about" in run else ""
-        print(f"  {replay} --seed {run['seed']}{about}")
+
+
+def explain_first(verdict: build.Verdict, simulator: list[str], exercise: Exercise) -> None:
+    run = min(verdict.first.values(), key=lambda one: int(one["seed"]))
+    replay = build.replay_command(simulator, len(exercise.solution.keeps), run["seed"])
+    explanation = "" if run["checker"] == "hang" else build.explain(replay)
+    print("\n" + (explanation or f"broken: {run['checker']}: {run['what']}"))
+    if run["checker"] in DEATHS:
+        for place in crashes.places(crashes.native_stack(replay), commands.MINE / exercise.name):
+            print(place)
+    elif "\nread: " not in explanation:
+        print(f'read: src/{exercise.page}, "{exercise.title_of_page}"')
+    print("\nTo see it again (without --explain: every message of the original run):\n"
+          f"  ./lab replay {exercise.system.simulator} --mine {exercise.name} --seed {run['seed']} --explain")
 
 
 # ---- For the makers -----------------------------------------------------------------------------

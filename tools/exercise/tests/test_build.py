@@ -114,12 +114,12 @@ class Words(TestCase):
             self.simulated(said).crashed.splitlines()[2:],
             ["SyntaxError: no", "error: the core `x` has ended", "  it was told: {}", "  it answered: 1"])
 
-    def test_two_campaigns_are_one(self):
-        one = build.Verdict(500, {"kept": 1, "more": 0}, {"kept": {"seed": 3}})
-        other = build.Verdict(500, {"kept": 1, "more": 2}, {"kept": {"seed": 9}, "more": {"seed": 8}})
-        both = build.together(one, other)
-        self.assertEqual((both.seeds, both.broke), (1000, {"kept": 2, "more": 2}))
-        self.assertEqual((both.first["kept"]["seed"], both.first["more"]["seed"]), (3, 8))
+    def test_a_readers_debugging_output_is_skipped(self):
+        verdict = self.simulated("""printf 'term 3\\nhalf a li{"seeds_that_broke":{"kept":1}}'""")
+        self.assertEqual(verdict.broken(), ["kept"])
+
+    def test_a_campaign_that_stops_early_says_how_many_seeds_ran(self):
+        self.assertEqual(self.simulated("""echo '{"seeds":4,"seeds_that_broke":{"kept":1}}'""").seeds, 4)
 
 
 class Building(TestCase):

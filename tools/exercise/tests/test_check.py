@@ -10,6 +10,7 @@ from sample import words_of
 import build
 import check
 import commands
+import crashes
 import mine
 from exercises import read_exercises
 
@@ -18,7 +19,7 @@ WORKER_DIES = EXERCISES["worker-dies"]
 PROMISES = WORKER_DIES.solution.keeps
 
 
-def verdict(broken: str = "", seeds: int = 500) -> build.Verdict:
+def verdict(broken: str = "", seeds: int = 1_000) -> build.Verdict:
     broke = dict.fromkeys(PROMISES, 0)
     first = {}
     if broken:
@@ -35,12 +36,15 @@ class Check(TestCase):
         commands.write_files(WORKER_DIES.starter(), self.mine / "worker-dies")
 
     def check(self, built=build.Built(), tests=build.Tests(5), first=verdict(), second=verdict()):
+        self.simulate = mock.Mock(side_effect=[first, second])
         with contextlib.ExitStack() as replaced:
             for target, name, value in [
                 (commands, "MINE", self.mine),
                 (build, "build", lambda name: built),
                 (build, "run_tests", lambda name: tests),
-                (build, "simulate", mock.Mock(side_effect=[first, second])),
+                (build, "simulate", self.simulate),
+                (build, "explain", lambda replay: f"explanation of seed {replay[-1]}"),
+                (crashes, "native_stack", lambda command: f"{self.mine}/worker-dies/queue.cpp:1"),
             ]:
                 replaced.enter_context(mock.patch.object(target, name, value))
             return words_of(lambda: check.check(WORKER_DIES))
@@ -51,6 +55,15 @@ class Check(TestCase):
         self.assertIn("unit tests passed: 5 of 5", said)
         self.assertIn("promises kept: 3 of 3, in 1,000 runs", said)
         self.assertNotIn("broken", said)
+        self.assertTrue(said.endswith("\nPASSED\n"))
+        self.assertEqual([call.args[2:4] for call in self.simulate.call_args_list], [(0, 999)])
+
+    def test_no_failure_claims_that_all_promises_are_kept(self):
+        for failure in [{"tests": build.Tests(4, ["X"])}, {"built": build.Built("queue.cpp:1: error")},
+                        {"first": verdict("one-holder")}, {"first": build.Verdict(1_000, crashed="gone")}]:
+            _, said = self.check(**failure)
+            self.assertNotIn("3 of 3", said)
+            self.assertTrue(said.endswith("\nFAILED\n"), said)
 
     def test_the_list_tells_what_the_last_check_said(self):
         good, broken = {}, {"first": verdict("no-task-lost")}
@@ -65,30 +78,33 @@ class Check(TestCase):
         self.assertEqual(status, 1)
         self.assertIn("promises kept: 2 of 3", said)
         self.assertIn("broken  no-task-lost, in 3 runs", said)
-        self.assertIn("no-task-lost: task 4 was lost", said)
-        self.assertIn("./lab replay queue --mine worker-dies --seed 42", said)
+        self.assertIn(f"explanation of seed 42\nread: src/{WORKER_DIES.page}", said)
+        self.assertIn("./lab replay queue --mine worker-dies --seed 42 --explain", said)
 
-    def test_a_replay_is_about_the_task_in_question(self):
-        found = verdict("no-task-lost")
-        found.first["no-task-lost"]["about"] = 4
-        _, said = self.check(first=found)
-        self.assertIn("./lab replay queue --mine worker-dies --seed 42 --task 4\n", said)
+    def test_after_an_early_failure_a_sample_is_counted_and_the_lowest_seed_explained(self):
+        sample = verdict("one-holder", 50)
+        sample.broke["no-task-lost"] = 1
+        sample.first["no-task-lost"] = {"seed": 2, "what": "lost", "checker": "no-task-lost"}
+        _, said = self.check(first=verdict("no-task-lost", 3), second=sample)
+        self.assertEqual(self.simulate.call_args.args[2:4], (0, 49))
+        self.assertIn("promises kept: 1 of 3, in 50 runs", said)
+        self.assertIn("explanation of seed 2\n", said)
 
-    def test_a_promise_that_only_fresh_seeds_break_is_broken(self):
-        status, said = self.check(second=verdict("one-holder"))
-        self.assertEqual(status, 1)
-        self.assertIn("broken  one-holder, in 3 runs", said)
+    def test_a_crash_names_the_readers_line(self):
+        found = verdict()
+        found.first["abort"] = {"seed": 7, "what": "out of range", "checker": "abort"}
+        for failure in [{"first": found}, {"tests": build.Tests(2, [], "Aborted")}]:
+            self.assertIn("  at my/worker-dies/queue.cpp:1: ", self.check(**failure)[1])
 
     def test_what_breaks_no_promise_is_no_success_either(self):
         found = verdict()
         found.first["contract"] = {"seed": 7, "what": "it answers twice", "checker": "contract"}
-        status, said = self.check(second=found)
+        status, said = self.check(first=found)
         self.assertEqual(status, 1)
         self.assertIn("promises kept: 0 of 3", said)
         self.assertIn("  unknown no-task-lost\n", said)
         self.assertIn("failed  some runs in another way: contract\n", said)
-        self.assertIn("contract: it answers twice\n  ./lab replay queue --mine worker-dies --seed 7",
-                      said)
+        self.assertIn("explanation of seed 7", said)
 
     def test_a_failed_unit_test_is_named(self):
         tests = build.Tests(3, ["NobodyWaits", "Another"], first="x:7\n1 is not 2")
@@ -186,11 +202,12 @@ class InPython(TestCase):
         self.core = f"python3 {self.mine}/worker-dies/queue.py"
 
     def test_fewer_seeds_judge_it_and_the_same_unit_tests(self):
-        simulate = mock.Mock(side_effect=[verdict("no-task-lost", 100), verdict(seeds=100)])
+        simulate = mock.Mock(side_effect=[verdict("no-task-lost", 200)])
         run_tests = mock.Mock(return_value=build.Tests(4, ["X"]))
         with mock.patch.object(commands, "MINE", self.mine), \
                 mock.patch.object(build, "build_shipped", lambda programs, tests: build.Built()), \
                 mock.patch.object(build, "run_tests", run_tests), \
+                mock.patch.object(build, "explain", lambda replay: ""), \
                 mock.patch.object(build, "simulate", simulate):
             status, said = words_of(lambda: check.check(self.exercise))
         self.assertEqual(status, 1)
@@ -200,9 +217,9 @@ class InPython(TestCase):
         self.assertEqual(core, self.core)
         self.assertIn("promises kept: 2 of 3, in 200 runs", said)
         self.assertIn("./lab replay queue --mine worker-dies --seed 42", said)
-        simulator, promises, first, last = simulate.call_args_list[0].args
+        simulator, promises, first, last = simulate.call_args_list[0].args[:4]
         self.assertEqual(simulator[1:], ["--core", self.core])
-        self.assertEqual((promises, first, last), (3, 0, 99))
+        self.assertEqual((promises, first, last), (3, 0, 199))
 
     def test_the_programs_of_lab_get_the_command(self):
         for program, promises in [("sim", ["--promises", "3"]), ("broker", [])]:

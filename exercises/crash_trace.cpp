@@ -1,0 +1,64 @@
+// Linked into the programs around a reader's C++ code. With LAB_CRASH_TRACE set, a crash, a throw
+// or five seconds of processor time print the stack, which tools/exercise/crashes.py turns into the
+// reader's file and line.
+#include <dlfcn.h>
+#include <execinfo.h>
+#include <sys/time.h>
+#include <unistd.h>
+
+#include <array>
+#include <csignal>
+#include <cstdio>
+#include <cstdlib>
+#include <exception>
+
+namespace {
+
+/// A return address may belong to the line after its call, so each is moved back by one, except in
+/// the frame that a signal interrupted.
+[[gnu::noinline]] void print_stack(bool in_handler) {
+  constexpr std::size_t interrupted = 3;  // below this function, the handler and its trampoline
+  std::array<void*, 64> frames{};
+  const int count = ::backtrace(frames.data(), frames.size());
+  for (std::size_t i = 0; i < static_cast<std::size_t>(count); ++i) {
+    if (!in_handler || i != interrupted) frames[i] = static_cast<char*>(frames[i]) - 1;
+  }
+  std::fputs("stack trace:\n", stderr);
+  ::backtrace_symbols_fd(frames.data(), count, STDERR_FILENO);
+}
+
+void on_signal(int number) {
+  if (!std::current_exception())
+    print_stack(true);  // an exception's stack was printed at its throw
+  std::_Exit(128 + number);
+}
+
+bool install_handlers() noexcept {
+  if (std::getenv("LAB_CRASH_TRACE") == nullptr) return false;
+  void* frame = nullptr;
+  ::backtrace(&frame, 1);                  // the first call allocates, which a handler must not
+  static std::array<char, 1 << 17> spare;  // the ordinary stack may have overflowed
+  const stack_t stack{.ss_sp = spare.data(), .ss_flags = 0, .ss_size = spare.size()};
+  ::sigaltstack(&stack, nullptr);
+  struct sigaction action{};
+  action.sa_handler = on_signal;
+  action.sa_flags = SA_ONSTACK;
+  for (const int number : {SIGABRT, SIGBUS, SIGFPE, SIGILL, SIGSEGV, SIGTRAP, SIGVTALRM}) {
+    ::sigaction(number, &action, nullptr);
+  }
+  const itimerval limit{{0, 0}, {5, 0}};
+  ::setitimer(ITIMER_VIRTUAL, &limit, nullptr);
+  return true;
+}
+
+const bool is_tracing = install_handlers();
+
+}  // namespace
+
+/// Every throw begins here, while the stack is still intact.
+// NOLINTNEXTLINE: the name and the cast are those of the C++ runtime
+extern "C" void* __cxa_allocate_exception(std::size_t size) noexcept {
+  if (is_tracing) print_stack(false);
+  void* const original = ::dlsym(RTLD_NEXT, "__cxa_allocate_exception");
+  return reinterpret_cast<void* (*)(std::size_t)>(original)(size);
+}

@@ -7,6 +7,7 @@
 
 x-worker: &worker
   image: lab-queue
+  pull_policy: never # built here, not published
   init: true
   depends_on:
     broker:
@@ -15,6 +16,7 @@ x-worker: &worker
 services:
   broker:
     image: lab-queue
+    pull_policy: never # built here, not published
     build:
       context: ../..
       args:

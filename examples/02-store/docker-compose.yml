@@ -7,6 +7,7 @@
 
 x-node: &node
   image: lab-store
+  pull_policy: never # built here, not published
   init: true
   entrypoint: >-
     node --listen 0.0.0.0 --peer-listen 0.0.0.0 --data-dir /data

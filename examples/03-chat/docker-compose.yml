@@ -8,6 +8,7 @@
 
 x-node: &node
   image: lab-chat
+  pull_policy: never # built here, not published
   init: true
   entrypoint: >-
     node --listen 0.0.0.0 --peer-listen 0.0.0.0

@@ -90,6 +90,7 @@ doctor_packages() {
   doctor_set etcd "./lab bench store, consensus" "./lab bench consensus installs it"
   doctor_set chats "./lab bench chat" "./lab bench chat installs it"
   doctor_set api "./lab test real" "./lab test real installs it"
+  doctor_set proxy "the proxy test of ./lab test real" "./lab test real installs it"
   doctor_set disks "the full disks of ./lab test real" "./lab test real installs it"
   doctor_set clang "./lab test unit, threads, fuzz" "./lab test unit installs it"
   doctor_set style "./lab fmt, tidy" "./lab tidy installs it"

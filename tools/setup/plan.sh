@@ -9,6 +9,8 @@ services_of_queues='Debian starts beanstalkd, Redis and RabbitMQ as services onc
 not use those: sudo systemctl disable --now beanstalkd redis-server rabbitmq-server ends them.'
 service_of_etcd='Debian starts etcd as a service once it is installed. The bench does not use that one:
 sudo systemctl disable --now etcd ends it.'
+service_of_nginx='Debian starts nginx on port 80 once it is installed. The tests do not use that service:
+sudo systemctl disable --now nginx stops it.'
 
 probes_of() { # probes_of ROWS
   printf '%s\n' "$1" | awk '$3 != "-" { print $3 }' | sort -u | tr '\n' ' '
@@ -91,6 +93,7 @@ ROWS
   case $packages in
     *beanstalkd* | *redis-server* | *rabbitmq-server*) say "$services_of_queues" ;;
     *etcd-server*) say "$service_of_etcd" ;;
+    *nginx*) say "$service_of_nginx" ;;
   esac
   ask "Install them?" || fail "nothing was installed." "Run the command again when it suits you."
 }

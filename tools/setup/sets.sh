@@ -9,7 +9,7 @@ sets_of_part() { # sets_of_part PART of ./lab test
     unit | seeds | programs | slow) echo build unit exercise clang ;;
     debian) echo build debian ;;
     exercises) echo build unit exercise book ;; # the book's Node runs the cores in TypeScript
-    real) echo build unit book api disks ;;
+    real) echo build unit book api disks proxy ;;
     threads | fuzz) echo build unit clang ;;
     determinism) echo build unit clang cross book ;;
     browser) echo build book browser ;;

@@ -30,11 +30,11 @@ TEST(QueuePage, IsServedWithAllThatItNames) {
   EXPECT_EQ(page.content_type, "text/html; charset=utf-8");
   const std::string text(page.body.view());
   EXPECT_THAT(text, StartsWith("<!doctype html>"));
-  const std::regex name("(?:src|href)=\"(/page[^\"]*)\"");
+  const std::regex name("(?:src|href)=\"(page[^\"]*)\"");
   int named = 0;
   for (std::sregex_iterator at(text.begin(), text.end(), name), end; at != end; ++at) {
     ++named;
-    const net::HttpResponse file = get((*at)[1].str());
+    const net::HttpResponse file = get("/" + (*at)[1].str());
     EXPECT_EQ(file.status, 200U) << (*at)[1];
     EXPECT_THAT(file.content_type, Not(StartsWith("text/html"))) << (*at)[1];
   }

@@ -33,13 +33,13 @@ async function ask(path, method = 'GET') {
   throw new Refused(problem.detail);
 }
 
-const queuePath = (/** @type {string} */ name) => `/queues/${encodeURIComponent(name)}`;
+const queuePath = (/** @type {string} */ name) => `queues/${encodeURIComponent(name)}`;
 
 let latest = 0; // of the looks: an answer that a newer one overtook is not shown
 
 async function look() {
   const mine = ++latest;
-  const state = /** @type {State} */ (await ask('/state'));
+  const state = /** @type {State} */ (await ask('state'));
   const all = queuesOf(state);
   const queues = all.slice(0, MOST_QUEUES);
   const dead = await Promise.all(
@@ -190,5 +190,5 @@ function tell(result) {
   forget = setTimeout(() => (byId('result').textContent = ''), RESULT_STAYS_MS);
 }
 
-byId('origin').textContent = location.origin;
+byId('origin').textContent = new URL('.', location.href).href.slice(0, -1);
 turn();

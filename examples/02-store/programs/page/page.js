@@ -20,7 +20,7 @@ async function ask(path) {
 
 async function refresh() {
   /** @type {[Cluster, Copies]} */
-  const [cluster, copies] = await Promise.all([ask('/cluster'), ask('/copies')]);
+  const [cluster, copies] = await Promise.all([ask('cluster'), ask('copies')]);
   part('lab-picture').state = pictureOf(cluster);
   part('lab-copies').state = copiesOf(cluster, copies);
   byId('more').toggleAttribute('hidden', !copies.more);
@@ -44,7 +44,7 @@ byId('ask').addEventListener('submit', async (event) => {
   const form = new FormData(/** @type {HTMLFormElement} */ (byId('ask')));
   const pressed = /** @type {HTMLButtonElement} */ (/** @type {SubmitEvent} */ (event).submitter);
   const key = String(form.get('key'));
-  const path = `/kv/${encodeURIComponent(key)}?level=${form.get('level')}`;
+  const path = `kv/${encodeURIComponent(key)}?level=${form.get('level')}`;
   const body = pressed.value === 'PUT' ? String(form.get('value')) : undefined;
   byId('result').textContent = 'Waiting for an answer …';
   try {

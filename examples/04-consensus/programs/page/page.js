@@ -21,7 +21,7 @@ async function ask(path) {
 
 async function refresh() {
   /** @type {[Cluster, Log]} */
-  const [cluster, log] = await Promise.all([ask('/cluster'), ask('/log')]);
+  const [cluster, log] = await Promise.all([ask('cluster'), ask('log')]);
   part('lab-picture').state = pictureOf(cluster, log);
   part('lab-table').state = entriesOf(cluster, log);
   part('lab-events').state = storyOf(cluster, log);
@@ -46,7 +46,7 @@ byId('ask').addEventListener('submit', async (event) => {
   const pressed = /** @type {HTMLButtonElement} */ (/** @type {SubmitEvent} */ (event).submitter);
   const key = String(form.get('key'));
   const writes = pressed.value === 'PUT';
-  const path = `/kv/${encodeURIComponent(key)}${pressed.value === 'STALE' ? '?consistency=stale' : ''}`;
+  const path = `kv/${encodeURIComponent(key)}${pressed.value === 'STALE' ? '?consistency=stale' : ''}`;
   byId('result').textContent = 'Waiting for an answer …';
   try {
     const response = await fetch(path, writes ? { method: 'PUT', body: String(form.get('value')) } : {});

@@ -1,5 +1,7 @@
 #include "web_socket.hpp"
 
+#include <cctype>
+
 #include "rig/wrong.hpp"
 
 namespace bench {
@@ -10,7 +12,25 @@ WebSocket::WebSocket(std::uint16_t port, const std::string& path) : stream_(port
                "Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\n\r\n");
   const std::string status(stream_.line());
   if (!status.contains(" 101 ")) throw Wrong("a WebSocket was refused: " + status);
-  while (!stream_.line().empty()) {
+  // RFC 6455, section 4.1. The key is the RFC's example, so the accept value is known.
+  bool has_upgrade = false;
+  bool has_connection = false;
+  bool has_accept = false;
+  for (std::string_view line = stream_.line(); !line.empty(); line = stream_.line()) {
+    std::string lower(line);
+    for (char& c : lower) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+    has_upgrade |= lower.starts_with("upgrade:") && lower.contains("websocket");
+    has_connection |= lower.starts_with("connection:") && lower.contains("upgrade");
+    has_accept |= lower.starts_with("sec-websocket-accept:") &&
+                  line.ends_with("s3pPLMBiTxaQ9kYGzzhZRbK+xOo=");
+    if (lower.starts_with("sec-websocket-extensions:") ||
+        lower.starts_with("sec-websocket-protocol:")) {
+      throw Wrong("the server chose a WebSocket option that was not offered: " + std::string(line));
+    }
+  }
+  if (!has_upgrade || !has_connection || !has_accept) {
+    throw Wrong(
+        "the WebSocket handshake lacks a valid Upgrade, Connection or Sec-WebSocket-Accept");
   }
 }
 

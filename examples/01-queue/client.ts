@@ -6,8 +6,10 @@ import { parseArgs } from "node:util";
 const answerLimitMs = 5_000; // then the request is given up
 const firstPauseMs = 200;
 const longestPauseMs = 10_000;
+const maxRetryAfterMs = 60_000;
 // Too much, no broker behind a proxy, stopping, disk full: later it may be taken.
-const notNow = [429, 502, 503, 504, 507];
+const notNow = [408, 429, 500, 502, 503, 504, 507];
+export const notABroker = "the response is not from a queue broker";
 
 export type Answer = { status: number; body: any };
 
@@ -27,7 +29,7 @@ export async function pause(ms: number, sooner = stop.signal): Promise<void> {
 function msUntil(retryAfter: string | null): number {
   const seconds = Number(retryAfter ?? 0);
   const ms = Number.isNaN(seconds) ? Date.parse(retryAfter!) - Date.now() : 1_000 * seconds;
-  return Number.isNaN(ms) ? 0 : Math.min(ms, 2 ** 31 - 1); // a timer knows no more
+  return Number.isNaN(ms) ? 0 : Math.min(ms, maxRetryAfterMs);
 }
 
 // A whole number that is too large for a number here is a bigint: no payload loses its last digits.
@@ -40,10 +42,12 @@ function exact(_name: string, value: unknown, context?: { source: string }): unk
 // The answer's JSON. Whatever else answers, such as a proxy, may have none.
 function answerIn(status: number, text: string): any {
   try {
-    return JSON.parse(text, exact);
+    const body = JSON.parse(text, exact);
+    if (body !== null && (status < 300 || body.detail)) return body;
   } catch {
-    return { detail: `status ${status}, and not in the broker's words` };
+    // not JSON
   }
+  return { detail: `status ${status}, and ${notABroker}` };
 }
 
 // Asks until the broker answers; nothing if the program is to stop before that. The request may
@@ -52,22 +56,29 @@ function answerIn(status: number, text: string): any {
 export async function ask(url: string, body: object): Promise<Answer | undefined> {
   for (let limitMs = firstPauseMs; ; limitMs = Math.min(2 * limitMs, longestPauseMs)) {
     let retryAfterMs = 0;
+    let cause: string;
     try {
       const response = await fetch(url, {
         method: "POST",
         headers: { "Content-Type": "application/json" },
         body: JSON.stringify(body),
+        redirect: "manual",
         signal: AbortSignal.timeout(answerLimitMs),
       });
-      const text = await response.text();
-      if (!notNow.includes(response.status)) {
-        return { status: response.status, body: answerIn(response.status, text) };
-      }
+      const { status } = response;
+      const answer = { status, body: answerIn(status, await response.text()) };
+      if (!notNow.includes(status)) return answer;
+      cause = answer.body.detail;
       retryAfterMs = msUntil(response.headers.get("Retry-After"));
-    } catch {
-      // no answer, or half of one
+    } catch (error) {
+      const { message, code } = ((error as Error).cause ?? error) as NodeJS.ErrnoException;
+      if (message === "bad port") {
+        return { status: 0, body: { detail: "fetch() blocks this port; move the broker to another" } };
+      }
+      cause = `no response (${message || code})`;
     }
-    // By chance, so that all who failed together do not come back together.
+    console.error(`${new URL(url).host}: ${cause}; trying again`);
+    // Jitter keeps clients that failed together from retrying together.
     await pause(Math.max(retryAfterMs, limitMs * (0.5 + Math.random() / 2)));
     if (stopping()) return undefined;
   }
@@ -90,6 +101,10 @@ export function readFlags<Flags extends Record<string, string | number>>(default
         throw new Error(`--${name} must be a number, 1 or more`);
       }
       flags[name] = Number(flags[name]);
+    }
+    const server = `http://${flags.server}/`;
+    if (!URL.canParse(server) || /^$|\/\/|[@?#\s]|:0$/.test(String(flags.server))) {
+      throw new Error("--server: expected HOST:PORT, such as 127.0.0.1:4100");
     }
     return flags as Flags;
   } catch (error) {

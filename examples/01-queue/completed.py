@@ -2,11 +2,13 @@
 """Counts for some seconds how many tasks of a queue are completed: completed.py --seconds 8"""
 
 import argparse
+import http.client
 import json
 import sys
 import time
-import urllib.error
 import urllib.request
+
+from client import address
 
 
 def completed(server: str, queue: str) -> int:
@@ -16,17 +18,22 @@ def completed(server: str, queue: str) -> int:
 
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--server", default="127.0.0.1:4100", metavar="HOST:PORT")
+    parser.add_argument("--server", default="127.0.0.1:4100", type=address, metavar="HOST:PORT")
     parser.add_argument("--queue", default="demo", metavar="NAME")
     parser.add_argument("--seconds", default=8.0, type=float)
     flags = parser.parse_args()
+    if not 0 <= flags.seconds <= 86_400:
+        parser.error("--seconds must be between 0 and 86400")
     try:
         before = completed(flags.server, flags.queue)
         time.sleep(flags.seconds)
         done = completed(flags.server, flags.queue) - before
-    except (OSError, KeyError, ValueError) as error:
+    except (OSError, KeyError, TypeError, ValueError, http.client.HTTPException) as error:
         print(f"the queue {flags.queue} at {flags.server} cannot be asked: {error}\n"
               "./lab up queue -d starts it", file=sys.stderr)
+        return 1
+    if done < 0:
+        print("the count went down: the broker was reset while counting", file=sys.stderr)
         return 1
     print(f"{done} tasks completed in {flags.seconds:g} s")
     return 0

@@ -5,12 +5,12 @@ import argparse
 import secrets
 import sys
 
-from client import Broker, stop_event
+from client import NOT_A_BROKER, Broker, address, stop_event
 
 
 def read_flags():
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--server", default="127.0.0.1:4100", metavar="HOST:PORT")
+    parser.add_argument("--server", default="127.0.0.1:4100", type=address, metavar="HOST:PORT")
     parser.add_argument("--queue", default="demo", metavar="NAME")
     parser.add_argument("--count", default=10, type=int, metavar="N", help="tasks, at least 1")
     flags = parser.parse_args()
@@ -36,8 +36,8 @@ def main() -> int:
             print(f"job {number}  stopped without an answer: whether it is stored is unknown")
             break
         status, answer = answered
-        if status != 201:
-            print(f"job {number}  not stored: {answer['detail']}", file=sys.stderr)
+        if status != 201 or not answer.get("ids"):
+            print(f"job {number}  not stored: {answer.get('detail', NOT_A_BROKER)}", file=sys.stderr)
             return 1
         print(f"task {answer['ids'][0]}  stored", flush=True)
     return 0

@@ -2,7 +2,7 @@
 //
 //   node producer.ts [--server HOST:PORT] [--queue NAME] [--count N]
 import { randomUUID } from "node:crypto";
-import { ask, readFlags, stopping } from "./client.ts";
+import { ask, notABroker, readFlags, stopping } from "./client.ts";
 
 const flags = readFlags({ server: "127.0.0.1:4100", queue: "demo", count: 10 });
 const url = `http://${flags.server}/queues/${encodeURIComponent(flags.queue)}/tasks`;
@@ -16,8 +16,8 @@ for (let number = 1; number <= flags.count && !stopping(); ++number) {
   const answer = await ask(url, task);
   if (answer === undefined) {
     console.log(`job ${number}  stopped without an answer: whether it is stored is unknown`);
-  } else if (answer.status !== 201) {
-    console.error(`job ${number}  not stored: ${answer.body.detail}`);
+  } else if (answer.status !== 201 || !answer.body.ids?.length) {
+    console.error(`job ${number}  not stored: ${answer.body.detail ?? notABroker}`);
     process.exitCode = 1;
     break;
   } else {

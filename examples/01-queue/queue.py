@@ -188,6 +188,8 @@ class Queue:
 
 
 def main() -> None:
+    if sys.stdin.isatty():
+        sys.exit(f"This core needs a host. Run: ./lab up queue --core 'python3 {sys.argv[0]}'")
     core = Queue({}, 0)
     for line in sys.stdin:
         told = json.loads(line)

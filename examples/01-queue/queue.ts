@@ -192,6 +192,10 @@ class Queue {
   }
 }
 
+if (process.stdin.isTTY) {
+  console.error(`This core needs a host. Run: ./lab up queue --core 'node ${process.argv[1]}'`);
+  process.exit(1);
+}
 let core: Queue | undefined;
 for await (const line of createInterface({ input: process.stdin })) {
   const told: Json = JSON.parse(line);

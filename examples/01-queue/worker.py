@@ -6,7 +6,7 @@ import sys
 import threading
 import time
 
-from client import Broker, stop_event
+from client import NOT_A_BROKER, Broker, address, stop_event
 
 WAIT_MS = 1000  # for a task; as long as this a worker that is told to stop may go on
 
@@ -19,8 +19,9 @@ def is_thumbnail(payload) -> bool:
 def work(payload, work_ms: int, lost: threading.Event):
     """A demonstration: it waits. Real work, too, should look whether the task is lost."""
     if not is_thumbnail(payload):
-        raise ValueError("the payload is no thumbnail")
-    lost.wait(work_ms / 1000)
+        raise ValueError("the payload is not a thumbnail")
+    if lost.wait(work_ms / 1000):
+        raise RuntimeError("the lease could not be extended")
 
 
 class Worker:
@@ -36,8 +37,8 @@ class Worker:
             if answered is None:
                 break
             status, answer = answered
-            if status != 200:
-                print(f"no tasks: {answer['detail']}", file=sys.stderr)
+            if status != 200 or "tasks" not in answer:
+                print(f"no tasks: {answer.get('detail', NOT_A_BROKER)}", file=sys.stderr)
                 return 1
             for task in answer["tasks"]:
                 self.do(task)
@@ -75,12 +76,15 @@ class Worker:
 
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--server", default="127.0.0.1:4100", metavar="HOST:PORT")
+    parser.add_argument("--server", default="127.0.0.1:4100", type=address, metavar="HOST:PORT")
     parser.add_argument("--queue", default="demo", metavar="NAME")
     parser.add_argument("--name", default="worker-1", help="what the broker calls this worker")
     parser.add_argument("--work-ms", default=300, type=int, metavar="MS")
     parser.add_argument("--visibility-ms", default=10_000, type=int, metavar="MS")
-    return Worker(parser.parse_args(), stop_event()).run()
+    flags = parser.parse_args()
+    if not 0 <= flags.work_ms < 10**9:
+        parser.error("--work-ms must be between 0 and 999999999")
+    return Worker(flags, stop_event()).run()
 
 
 if __name__ == "__main__":

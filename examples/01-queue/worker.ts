@@ -2,7 +2,7 @@
 //
 //   node worker.ts [--server HOST:PORT] [--queue NAME] [--name NAME] [--work-ms N]
 //                  [--visibility-ms N]
-import { ask, pause, readFlags, stopping } from "./client.ts";
+import { ask, notABroker, pause, readFlags, stopping } from "./client.ts";
 
 const waitMs = 1_000; // for a task; as long as this a worker that is told to stop may go on
 
@@ -21,8 +21,9 @@ const visibility_ms = flags["visibility-ms"];
 // A demonstration: it waits. Real work, too, should look whether the task is lost.
 async function work(payload: any, lost: AbortSignal): Promise<void> {
   const isThumbnail = typeof payload?.photo === "string" && Number.isInteger(payload.width);
-  if (!isThumbnail) throw new Error("the payload is no thumbnail");
+  if (!isThumbnail) throw new Error("the payload is not a thumbnail");
   await pause(flags["work-ms"], lost);
+  if (lost.aborted) throw new Error("the lease could not be extended");
 }
 
 function tell(task: Task, verb: string, more = {}) {
@@ -68,8 +69,8 @@ while (!stopping()) {
   const request = { worker: flags.name, visibility_ms, wait_ms: waitMs };
   const answer = await ask(`${queue}/leases`, request);
   if (answer === undefined) break;
-  if (answer.status !== 200) {
-    console.error(`no tasks: ${answer.body.detail}`);
+  if (answer.status !== 200 || !Array.isArray(answer.body.tasks)) {
+    console.error(`no tasks: ${answer.body.detail ?? notABroker}`);
     process.exitCode = 1;
     break;
   }

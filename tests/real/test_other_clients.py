@@ -59,7 +59,7 @@ class Relay(http.server.BaseHTTPRequestHandler):
         pass
 
 
-class OtherClients(RealTest):
+class ClientTest(RealTest):
     def client(self, language: str, role: str, server: str, *flags):
         if language == "C++":
             more = ("--rate", 20) if role == "producer" else ()
@@ -70,6 +70,8 @@ class OtherClients(RealTest):
             command = (find_node(), EXAMPLE / f"{role}.ts")
         return self.start(*command, "--server", server, *flags)
 
+
+class OtherClients(ClientTest):
     def drain(self, producing: str, working: str):
         count = 15
         broker = self.broker()
@@ -182,7 +184,7 @@ class OtherClients(RealTest):
                 broker = self.broker()
                 broker.enqueue('"nonsense"')
                 worker = self.client(language, "worker", broker.address)
-                worker.wait_for_line(r"task 1  not done \(the payload is no thumbnail\), given back")
+                worker.wait_for_line(r"task 1  not done \(the payload is not a thumbnail\), given back")
                 self.assertEqual(worker.stop(), 0)
 
     def test_a_task_that_is_somebody_elses_is_given_up(self):

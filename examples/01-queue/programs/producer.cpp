@@ -3,20 +3,21 @@
 #include <expected>
 #include <fstream>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "client_wire.hpp"
 #include "core/overloaded.hpp"
 #include "flags.hpp"
-#include "http.hpp"
 #include "json_slices.hpp"
+#include "logging_api.hpp"
 #include "net/program.hpp"
 #include "thumbnail.hpp"
 #include "wire/file_text.hpp"
 
 namespace {
 
-using Host = net::ClientHost<queue::Client, queue::ClientApi>;
+using Host = net::ClientHost<queue::Client, queue::LoggingApi>;
 
 /// How long the broker may take, when the producer stops, to answer what is under way.
 constexpr std::chrono::milliseconds last_answer_limit(1'000);
@@ -55,7 +56,8 @@ std::expected<std::vector<core::Bytes>, std::string> read_payloads(const std::st
     }
     payloads.push_back(core::Bytes(std::string(*value)));
   }
-  if (payloads.empty()) return std::unexpected(file + " holds no task: a JSON value in each line");
+  if (payloads.empty())
+    return std::unexpected(file + " holds no tasks: expected one JSON value per line");
   return payloads;
 }
 
@@ -72,8 +74,11 @@ class Producer {
     produce();
   }
 
-  /// Of the jobs that the broker refused for good.
-  std::uint64_t not_stored() const { return not_stored_; }
+  void fail() {
+    has_failed_ = true;
+    host_->stop();
+  }
+  bool has_failed() const { return has_failed_; }
 
   void on_outcome(const queue::Outcome& outcome) {
     std::visit(core::Overloaded{
@@ -85,7 +90,7 @@ class Producer {
                    [&](const queue::NotProduced& not_produced) {
                      net::log_error("job " + std::to_string(not_produced.number) +
                                     "  not stored: " + name_of(not_produced.reason));
-                     ++not_stored_;
+                     has_failed_ = true;
                      end_one();
                    },
                    [&](const queue::Delayed& delayed) {
@@ -103,6 +108,12 @@ class Producer {
 
   void produce() {
     if (stopping_ || (flags_.count != 0 && made_ == flags_.count)) return;
+    // Backpressure: beyond this limit the client would drop the job.
+    if (made_ - ended_ >= queue::ClientConfig{}.max_unsent) {
+      if (!std::exchange(was_throttled_, true))
+        net::log_warning("too many jobs are pending; waiting for the broker");
+      return host_->after(std::chrono::milliseconds(10), [this] { produce(); });
+    }
     ++made_;
     queue::Produce work;
     work.number = made_;
@@ -163,7 +174,8 @@ class Producer {
   std::uint64_t tasks_ = 0;   // made
   std::uint64_t stored_ = 0;  // of those
   std::uint64_t told_ = 0;    // of those
-  std::uint64_t not_stored_ = 0;
+  bool has_failed_ = false;
+  bool was_throttled_ = false;
   bool stopping_ = false;
 };
 
@@ -178,17 +190,16 @@ int main(int argc, char** argv) {
   net::add_client_flags(program, options);
   program.add("--queue", flags.queue, "The queue", queue::name_rule);
   program.add("--rate", flags.rate, {0.01, 100'000}, "Requests per second");
-  program.add("--count", flags.count, {}, "End after so many requests; 0: go on");
-  program.add("--batch", flags.batch, {1, 100},
-              "Tasks in one request: stored all together, or none");
+  program.add("--count", flags.count, {}, "Exit after this many requests; 0: run until stopped");
+  program.add("--batch", flags.batch, {1, 100}, "Tasks per request, stored atomically");
   program.add("--payload-file", flags.payload_file,
-              "A JSON value in each line: the payloads, in turn; without --count once each");
+              "Payloads, one JSON value per line; each is sent once unless --count is given");
   program.add("--delay-ms", flags.delay_ms, {0, queue::Config{}.max_delay_ms},
-              "No worker gets a task before");
+              "Delay before a task becomes available to workers");
   program.add("--max-attempts", flags.max_attempts, {0, queue::Config{}.max_attempts},
-              "Then a task is a dead letter; 0: as the queue says");
+              "Attempts before a task becomes a dead letter; 0: use the queue's setting");
   program.add("--key-prefix", flags.key_prefix,
-              "Keys PREFIX-1, PREFIX-2, ...: a producer started again stores nothing twice",
+              "Use idempotency keys PREFIX-1, PREFIX-2, ..., so a rerun adds no duplicates",
               queue::name_rule);
   if (const auto ended = program.parse(argc, argv)) return *ended;
 
@@ -202,10 +213,10 @@ int main(int argc, char** argv) {
     if (flags.once_each) flags.count = (payloads.size() + flags.batch - 1) / flags.batch;
   }
   Producer producer(flags, std::move(payloads));
-  auto host = Host::open({}, options, {},
+  auto host = Host::open({}, options, queue::LoggingApi([&] { producer.fail(); }),
                          [&](const queue::Outcome& outcome) { producer.on_outcome(outcome); });
   if (!host) return net::exit_code(std::unexpected(host.error()));
   producer.run_on(**host);
   const int status = net::exit_code((*host)->run());
-  return status == 0 && producer.not_stored() > 0 ? 1 : status;
+  return status == 0 && producer.has_failed() ? 1 : status;
 }

@@ -7,13 +7,13 @@
 #include "client_wire.hpp"
 #include "core/overloaded.hpp"
 #include "flags.hpp"
-#include "http.hpp"
+#include "logging_api.hpp"
 #include "net/program.hpp"
 #include "thumbnail.hpp"
 
 namespace {
 
-using Host = net::ClientHost<queue::Client, queue::ClientApi>;
+using Host = net::ClientHost<queue::Client, queue::LoggingApi>;
 using Clock = std::chrono::steady_clock;
 using std::chrono::milliseconds;
 
@@ -35,6 +35,12 @@ class Worker {
     host_ = &host;
     host.on_signal([this] { finish_and_stop(); });
   }
+
+  void fail() {
+    has_failed_ = true;
+    if (!stopping_) finish_and_stop();
+  }
+  bool has_failed() const { return has_failed_; }
 
   void on_outcome(const queue::Outcome& outcome) {
     std::visit(core::Overloaded{
@@ -60,7 +66,9 @@ class Worker {
     tasks_[lease] = Task{leased.task, leased.attempt, leased.max_attempts, Clock::now()};
     if (drained_) return end(lease, false);
     if (!queue::decode(leased.payload)) {
-      net::log_warning("task " + std::to_string(leased.task.value) + "  is no thumbnail");
+      net::log_warning("task " + std::to_string(leased.task.value) +
+                       "  is not a thumbnail: expected a photo (ASCII letters, digits, '-', '_', "
+                       "'.') and a width in pixels");
       return end(lease, false);
     }
     host_->after(milliseconds(flags_.work_ms), [this, lease] { end(lease, !fails()); });
@@ -150,6 +158,7 @@ class Worker {
   Host* host_ = nullptr;
   std::map<queue::LeaseToken, Task> tasks_;  // begun, and the broker has not answered their end
   double failures_due_ = 0;
+  bool has_failed_ = false;
   bool stopping_ = false;     // takes no more than what is on its way
   bool expects_more_ = true;  // which may be something
   bool drained_ = false;      // gives back what it has and what still comes
@@ -170,23 +179,24 @@ int main(int argc, char** argv) {
   options.client.servers = {"127.0.0.1:4100"};
   net::add_client_flags(program, options);
   program.add("--queue", config.queue, "The queue", queue::name_rule);
-  program.add("--name", config.name, "What the broker calls this worker", queue::name_rule);
+  program.add("--name", config.name, "This worker's name", queue::name_rule);
   program.add("--concurrency", config.concurrency, {1, 100}, "Tasks at a time");
   program.add("--visibility-ms", config.visibility_ms, {1, 3'600'000},
-              "How long a task is this worker's alone; then others get it");
+              "Lease duration; when a lease expires, another worker can get the task");
   program.turn("--no-extend", config.extend, false,
-               "Let leases run out: a task that takes longer is done twice");
+               "Do not extend leases, so a task that outlasts its lease runs twice");
   program.add("--work-ms", flags.work_ms, {0, 3'600'000}, "How long a task takes");
   program.add("--failure-rate", flags.failure_rate, {0, 1}, "The share of tasks that fail, 0 to 1");
   program.add("--drain-ms", flags.drain_ms, {0, 3'600'000},
-              "After a signal to stop: how long tasks may go on; then they are given back");
+              "On shutdown, how long running tasks get to finish before they are nacked");
   if (const auto ended = program.parse(argc, argv)) return *ended;
 
   net::start_log();
   Worker worker(flags);
-  auto host = Host::open(config, options, {},
+  auto host = Host::open(config, options, queue::LoggingApi([&] { worker.fail(); }),
                          [&](const queue::Outcome& outcome) { worker.on_outcome(outcome); });
   if (!host) return net::exit_code(std::unexpected(host.error()));
   worker.run_on(**host);
-  return net::exit_code((*host)->run());
+  const int status = net::exit_code((*host)->run());
+  return worker.has_failed() ? 1 : status;
 }

@@ -78,7 +78,7 @@ TEST(ApiRequest, AChoiceIsOneOfItsNames) {
 TEST(ApiRequest, APathThatTakesNoParametersSaysSo) {
   EXPECT_TRUE(no_query_in(with_query("")).has_value());
   EXPECT_EQ(no_query_in(with_query("size=small")).error(),
-            "behind the '?' this path takes nothing");
+            "in the query string this path takes nothing");
 }
 
 TEST(ApiRequest, AHeaderComesOnceAndInEitherCase) {
@@ -94,7 +94,7 @@ TEST(ApiRequest, ANumberInAHeaderCountsFromOneOn) {
   EXPECT_EQ(number("17"), 17U);
   EXPECT_EQ(number_header_in(with_headers({}), "Session"), std::nullopt);
   for (const char* wrong : {"", "0", "-1", "1.0", "x", "18446744073709551616"}) {
-    EXPECT_EQ(number(wrong).error(), "The header Session must be a number from 1 on.") << wrong;
+    EXPECT_EQ(number(wrong).error(), "The header Session must be a positive integer.") << wrong;
   }
 }
 

@@ -22,7 +22,7 @@ Read<std::string> key_in(const std::string& place, std::uint32_t max_bytes) {
     return std::unexpected("A key is 1 to " + std::to_string(max_bytes) + " bytes of UTF-8.");
   }
   if (place == "." || place == "..") {
-    return std::unexpected("\".\" and \"..\" are no keys: in a path they mean something else.");
+    return std::unexpected("\".\" and \"..\" are not valid keys: they are special in URL paths.");
   }
   return place;
 }
@@ -30,7 +30,7 @@ Read<std::string> key_in(const std::string& place, std::uint32_t max_bytes) {
 Read<core::NodeId> node_in(std::string_view place) {
   const auto number = net::parse_number(place);
   if (!number || *number == 0 || *number > std::numeric_limits<std::uint32_t>::max()) {
-    return std::unexpected("A member's id is a number from 1 on.");
+    return std::unexpected("A member's id is a positive integer.");
   }
   return core::NodeId{static_cast<std::uint32_t>(*number)};
 }
@@ -53,7 +53,7 @@ Read<std::optional<std::string>> header_in(const net::HttpRequest& request, std:
   std::optional<std::string> value;
   for (const net::HttpHeader& header : request.headers) {
     if (!net::same_name(header.name, name)) continue;
-    if (value) return std::unexpected("The header " + std::string(name) + " stands twice.");
+    if (value) return std::unexpected("The header " + std::string(name) + " appears twice.");
     value = header.value;
   }
   return value;
@@ -66,7 +66,7 @@ Read<std::optional<std::uint64_t>> number_header_in(const net::HttpRequest& requ
   if (!*text) return std::nullopt;
   const auto number = net::parse_number(**text);
   if (!number || *number == 0) {
-    return std::unexpected("The header " + std::string(name) + " must be a number from 1 on.");
+    return std::unexpected("The header " + std::string(name) + " must be a positive integer.");
   }
   return number;
 }

@@ -20,11 +20,11 @@ ErrorKind kind_of(IoErrorKind kind) {
 std::string_view advice(IoErrorKind kind) {
   switch (kind) {
     case IoErrorKind::no_space:
-      return ". Free some space on this disk and start again: nothing that was confirmed is lost";
+      return ". Free some space on this disk and start again: no acknowledged write is lost";
     case IoErrorKind::locked:
       return ". Stop the process that uses this data folder, or choose another folder";
     case IoErrorKind::denied:
-      return ". Give this user the right to read and write the data folder";
+      return ". Give this user read and write access to the data folder";
     case IoErrorKind::io:
     case IoErrorKind::not_found:
       return "";

@@ -71,7 +71,7 @@ Result<Identity> parse(std::string_view content) {
   if (content == expected) return identity;
   const auto differs = std::ranges::mismatch(content, expected);
   const auto offset = static_cast<std::uint64_t>(std::distance(content.begin(), differs.in1));
-  return std::unexpected(damage(identity_name, offset, {}, "it is not what a store has written"));
+  return std::unexpected(damage(identity_name, offset, {}, "its format or checksum is invalid"));
 }
 
 }  // namespace

@@ -56,7 +56,7 @@ Result<Segment> LogReader::check_file(std::uint64_t number, std::string_view con
   const FileHeader right{
       .kind = FileKind::segment, .folder_id = folder_id_, .number = number, .bytes = header->bytes};
   if (*header != right) {
-    return std::unexpected(damage(name, 0, expected(), "the file belongs to another place"));
+    return std::unexpected(damage(name, 0, expected(), "the header belongs to another file"));
   }
   // A segment has its whole size before it has its name: no crash makes it shorter.
   if (content.size() != header->bytes) {
@@ -101,7 +101,7 @@ Result<void> LogReader::read_batches(Segment& segment, std::string_view content)
     const BatchRead batch = read_batch(seal, offset, content.substr(offset));
     if (batch.state == BatchState::damaged) {
       return std::unexpected(damage(segment_name(segment.number), offset, expected(),
-                                    "what stands there was not written so, and no crash makes it"));
+                                    "the data is corrupt in a way that a crash cannot explain"));
     }
     if (batch.state != BatchState::good) break;
     auto done = check_follows(segment, batch.header.first);
@@ -124,14 +124,14 @@ Result<void> LogReader::check_follows(const Segment& segment, core::WriteSeq fir
   const bool here = stop_.file.empty() || goes_back;
   return std::unexpected(damage(
       here ? segment_name(segment.number) : stop_.file, here ? segment.extent.end : stop_.offset,
-      expected(), "write " + std::to_string(first.value) + " follows where this one should stand"));
+      expected(), "write " + std::to_string(first.value) + " appears in place of this one"));
 }
 
 Result<void> LogReader::take(Segment& segment, const BatchRead& batch) {
   std::vector<RawWrite> writes;
   if (batch.header.write_count == 0 || !decode_writes(batch, core::Lane::control, writes)) {
     return std::unexpected(damage(segment_name(segment.number), segment.extent.end, expected(),
-                                  "the batch is not in the form of this version"));
+                                  "the batch is not in this version's format"));
   }
   for (RawWrite& write : writes) {
     if (write.seq > covered_) log_.writes.push_back(std::move(write));

@@ -75,8 +75,8 @@ Result<void> Snapshots::take(const BatchRead& batch, File& file,
                     decode_writes(batch, core::Lane::bulk, writes) && writes.size() == 1 &&
                     may_follow(file, writes.front().kind);
   if (!good) {
-    return std::unexpected(damage(snapshot_name, file.extent.end, {next},
-                                  "what stands there is no part of a snapshot"));
+    return std::unexpected(
+        damage(snapshot_name, file.extent.end, {next}, "the snapshot data is corrupt"));
   }
   note(file, writes.front(), batch.bytes);
   for (core::Bytes& record : writes.front().records) records.push_back(std::move(record));

@@ -40,7 +40,11 @@ void add_number(CLI::App& app, const std::string& name, Number& value, Range<Num
   if (range.low != 0 || range.high != std::numeric_limits<Number>::max()) {
     option->check(CLI::Range(range.low, range.high));
   } else {
-    option->check(CLI::NonNegativeNumber);  // -1 would be the largest number
+    // CLI11 would read -1 as the largest number, and its own message prints a 309-digit limit.
+    const auto wrong = [](const std::string& text) -> std::string {
+      return CLI::NonNegativeNumber(text).empty() ? "" : "expected an integer, 0 or more";
+    };
+    option->check(CLI::Validator(wrong, ""));
   }
 }
 

@@ -103,7 +103,7 @@ void ClientConnection::read() {
 bool ClientConnection::parse(std::string& why) {
   while (in_.size() > 0) {
     if (!parser_ || parser_->is_done()) {
-      why = "it sent more than it was asked for";
+      why = "it sent unexpected data";
       return false;
     }
     Error error;

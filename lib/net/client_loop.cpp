@@ -137,7 +137,8 @@ void ClientLoop::Impl::turn() {
 
 void ClientLoop::Impl::call(ClientOutbox::Call call) {
   if (!connected_) return refuse(call.request, "there is no connection");
-  if (waiting_.size() >= options_.max_waiting) return refuse(call.request, "too many calls wait");
+  if (waiting_.size() >= options_.max_waiting)
+    return refuse(call.request, "too many requests are queued");
   waiting_.push_back(std::move(call));
   send_waiting();
 }

@@ -34,7 +34,7 @@ std::expected<FileSystems, std::string> file_systems(const NodeOptions& options)
   auto posix = disk::PosixFileSystem::open(options.data_dir);
   if (!posix) return std::unexpected(std::move(posix).error().what);
   if (!(*posix)->writes_in_place()) {
-    spdlog::warn("the file system of {} writes nothing in place: when it is full, this node ends",
+    spdlog::warn("the file system of {} is copy-on-write: if it fills up, this node exits",
                  options.data_dir);
   }
   FileSystems files{std::move(*posix)};

@@ -38,10 +38,10 @@ std::optional<std::pair<std::uint32_t, std::string_view>> encoding_refused(
            (std::next(first) != last || !boost::beast::iequals(first->value(), known));
   };
   if (is_other(http::field::transfer_encoding, "chunked")) {
-    return {{501, "The only transfer encoding that is understood here is chunked."}};
+    return {{501, "Only the chunked transfer encoding is supported."}};
   }
   if (is_other(http::field::content_encoding, "identity")) {
-    return {{415, "A body is taken as it is: send it without a Content-Encoding."}};
+    return {{415, "Compressed bodies are not supported: remove the Content-Encoding."}};
   }
   return {};
 }
@@ -122,7 +122,7 @@ void HttpSession::on_header() {
   const auto expect = parser_->get()[http::field::expect];
   if (expect.empty()) return;
   if (!boost::beast::iequals(expect, "100-continue")) {
-    return refuse(417, "The only expectation that is understood here is 100-continue.");
+    return refuse(417, "Only 'Expect: 100-continue' is supported.");
   }
   if (!slots_.empty())
     return;  // responses come first; a client sends its body after a while anyway
@@ -303,8 +303,8 @@ void HttpSession::check_deadline(SteadyTime now) {
     const bool body = parser_->is_header_done();
     const std::uint32_t limit_ms = body ? limits_.body_timeout_ms : limits_.header_timeout_ms;
     if (now - request_since_ > milliseconds(limit_ms)) {
-      refuse(408, std::string(body ? "The body" : "The header") + " did not arrive whole within " +
-                      std::to_string(limit_ms) + " ms.");
+      refuse(408, std::string(body ? "The body" : "The header") +
+                      " was not fully received within " + std::to_string(limit_ms) + " ms.");
     }
   } else if (now - request_since_ > milliseconds(limits_.idle_timeout_ms)) {
     close();
@@ -327,7 +327,7 @@ void HttpSession::resume() {
 }
 
 void HttpSession::shut_down() {
-  if (parser_) return refuse(503, "The node is stopping. Nothing of this request was carried out.");
+  if (parser_) return refuse(503, "The node is stopping. Nothing was changed.");
   stop_reading_ = true;
   if (idle()) return close();
   if (slots_.empty()) {

@@ -265,8 +265,8 @@ void Loop::Impl::collect_from_disk() {
 
 void Loop::Impl::tell_room(bool has_room) {
   has_room_ = has_room;
-  if (has_room) return spdlog::info("the disk has room again");
-  spdlog::warn("the disk is full: what needs room is refused until there is some");
+  if (has_room) return spdlog::info("the disk has free space again");
+  spdlog::warn("the disk is full: writes are rejected until space is freed");
 }
 
 void Loop::Impl::flush() {

@@ -36,7 +36,7 @@
 //
 //     // Why the core cannot serve now. Called ten times a second. The host checks the disk itself.
 //     std::optional<NotReady> not_ready(const Core& core) const;
-//     // Whether it evaluates a header such as "If-Match" on this write. If not, the host sends 400.
+//     // Whether it evaluates a header such as "If-Match" on this write. If not, it gets 400.
 //     bool honors(const HttpRequest& request, std::string_view header) const;
 //
 // /health, /ready, /metrics and /state are answered here and never reach the Api.

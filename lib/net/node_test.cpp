@@ -196,7 +196,7 @@ TEST(Node, SaysThatNothingOfAHalfSentRequestWasCarriedOutWhenItStops) {
   node.ask_to_stop();
   const std::string response = half.read_response();
   EXPECT_TRUE(response.starts_with("HTTP/1.1 503")) << response;
-  EXPECT_NE(response.find("Nothing of this request was carried out."), std::string::npos);
+  EXPECT_NE(response.find("Nothing was changed."), std::string::npos);
   EXPECT_EQ(half.read_to_end(), "");
 }
 

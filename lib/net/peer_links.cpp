@@ -331,14 +331,14 @@ class PeerReceiver : public std::enable_shared_from_this<PeerReceiver> {
     if (const auto why = links_->driver_.objection(link_->first, badge_)) return turn_away(*why);
     ++links_->counts_.received;
     return links_->driver_.on_peer(link_->first, badge_, frame.payload) ||
-           refuse("it sent what is no message");
+           refuse("it sent a malformed message");
   }
 
   bool greet(const wire::Frame& frame) {
     const auto hello = wire::decode<Hello>(frame.payload);
     if (!hello) return refuse("its hello cannot be read");
     const PeerLinks::LinkId link(hello->from, hello->lane);
-    if (link_ && link_ != link) return refuse("it said hello as somebody else");
+    if (link_ && link_ != link) return refuse("it changed its node ID or lane");
     const bool is_first = !link_;
     link_ = link;
     badge_ = hello->badge;

@@ -34,7 +34,7 @@ std::expected<std::vector<core::Peer>, std::string> peers_in(std::string_view te
     auto peer = peer_in(text.substr(0, end));
     if (!peer) return std::unexpected(std::move(peer).error());
     if (std::ranges::find(peers, peer->id, &core::Peer::id) != peers.end()) {
-      return std::unexpected("node " + std::to_string(peer->id.value) + " stands twice");
+      return std::unexpected("node " + std::to_string(peer->id.value) + " appears twice");
     }
     if (std::ranges::find(peers, peer->address, &core::Peer::address) != peers.end()) {
       return std::unexpected("two nodes have the address " + peer->address);

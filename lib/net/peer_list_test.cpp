@@ -20,7 +20,7 @@ TEST(PeerList, SaysWhatIsWrong) {
     const auto peers = peers_in(wrong);
     EXPECT_TRUE(!peers && peers.error().contains("is not ID=HOST:PORT")) << wrong;
   }
-  EXPECT_EQ(peers_in("1=a:1,1=b:1").error(), "node 1 stands twice");
+  EXPECT_EQ(peers_in("1=a:1,1=b:1").error(), "node 1 appears twice");
   EXPECT_EQ(peers_in("1=a:1,2=a:1").error(), "two nodes have the address a:1");
 }
 

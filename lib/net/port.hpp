@@ -51,7 +51,7 @@ class Acceptor {
 
  private:
   void on_failure(boost::system::error_code error) {
-    if (!failing_) spdlog::warn("no connections are taken for now: {}", error.message());
+    if (!failing_) spdlog::warn("cannot accept connections for now: {}", error.message());
     failing_ = true;
   }
 

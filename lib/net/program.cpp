@@ -47,48 +47,45 @@ const flags::Rule server_rule{
 
 const flags::Rule origin_rule{
     "ORIGIN", [](const std::string& origin) {
-      return parse_origin(origin) ? "" : "expected the origin alone, such as http://127.0.0.1:3000";
+      return parse_origin(origin)
+                 ? ""
+                 : "expected an origin without a path, such as http://127.0.0.1:3000";
     }};
 
 }  // namespace
 
 void add_node_flags(flags::Flags& flags, NodeOptions& options) {
   flags.add("--listen", options.http.address,
-            "The address to listen on: by default this machine alone");
-  flags.add("--port", options.http.port, {}, "The port for clients; 0 takes any that is free");
-  flags.add("--allow-host", options.allowed_hosts,
-            "Another name that requests may call this node by");
+            "Address to listen on for clients (loopback by default)");
+  flags.add("--port", options.http.port, {}, "Port for clients; 0 picks a free port");
+  flags.add("--allow-host", options.allowed_hosts, "Also accept this name in the Host header");
   flags.add("--allow-origin", options.allowed_origins,
-            "Pages of that origin may ask this node, too, and read its answers", origin_rule);
+            "Allow cross-origin requests (CORS) from this origin", origin_rule);
   flags.add("--data-dir", options.data_dir,
-            "Where to keep what must outlive the process; without it, nothing does");
-  flags.turn(
-      "--lose-unsynced", options.lose_unsynced, true,
-      "Keep writes in the process until they are synced: a kill then loses what a power cut would");
+            "Folder for durable data; without it, all data is lost on exit");
+  flags.turn("--lose-unsynced", options.lose_unsynced, true,
+             "Buffer writes until fsync, so that killing the process simulates a power failure");
   flags.add("--sync-us", options.sync_us, {0, 10'000'000},
-            "Let each sync of the disk take so many microseconds longer, as a slower disk would");
-  flags.add("--record", options.record, "Write all that the core is told and wants to this file");
-  flags.add("--seed", options.seed, {},
-            "For the core's random numbers; 0 takes one from the system");
+            "Add this many microseconds to each fsync, to simulate a slow disk");
+  flags.add("--record", options.record, "Record the core's inputs and outputs in this file");
+  flags.add("--seed", options.seed, {}, "Random seed; 0 picks one");
   flags.add("--drain-ms", options.drain_ms, {},
-            "How long requests may take after a signal to stop");
+            "On shutdown, how long in-flight requests get to finish");
   if (!options.peers) return;
-  flags.add("--id", options.node.value, {}, "The number of this node: 1, 2, 3, ...");
-  flags.add("--cluster", options.cluster, "The cluster's name: nodes of another are refused");
+  flags.add("--id", options.node.value, {}, "This node's ID: 1, 2, 3, ...");
+  flags.add("--cluster", options.cluster, "Cluster name; peers with a different name are rejected");
   flags.add("--peer-port", options.peers->port, {}, "The port for other nodes");
   flags.add("--peer-listen", options.peers->address,
-            "The address to listen on for other nodes: by default this machine alone");
+            "Address to listen on for peers (loopback by default)");
   flags.turn("--lab", options.lab, true,
-             "Let ./lab cut and delay this node's links, by a socket in the data folder");
+             "Let ./lab inject partitions and delays, through a socket in the data folder");
 }
 
 void add_client_flags(flags::Flags& flags, ClientHostOptions& options) {
   flags.add("--server", options.client.servers, "host:port; more than one may be given",
             server_rule);
-  flags.add("--record", options.record,
-            "Write all that the client's core is told and wants to this file");
-  flags.add("--seed", options.seed, {},
-            "For the core's random numbers; 0 takes one from the system");
+  flags.add("--record", options.record, "Record the client's inputs and outputs in this file");
+  flags.add("--seed", options.seed, {}, "Random seed; 0 picks one");
 }
 
 void start_log() {

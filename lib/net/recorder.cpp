@@ -23,7 +23,8 @@ std::expected<std::uint64_t, std::string> end_of_earlier_run(const std::string& 
     while (true) {
       const auto record = reader.next();
       if (!record)
-        return std::unexpected(file + " is not a trace to go on with: " + record.error().what);
+        return std::unexpected(file +
+                               " is not a trace that can be appended to: " + record.error().what);
       if (!*record) break;
     }
   }
@@ -56,7 +57,7 @@ void Recorder::write_out() {
       std::fflush(file_.get()) == 0;
   buffer_.clear();
   if (written) return;
-  spdlog::error("the recording ends here: {}", std::strerror(errno));
+  spdlog::error("recording stopped: {}", std::strerror(errno));
   file_.reset();
 }
 

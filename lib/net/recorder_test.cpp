@@ -82,7 +82,8 @@ TEST_F(Recording, LeavesAFileAloneThatIsNoTrace) {
   append("Dear diary");
   const auto recorder = open();
   ASSERT_FALSE(recorder);
-  EXPECT_NE(recorder.error().find(file_ + " is not a trace to go on with"), std::string::npos);
+  EXPECT_NE(recorder.error().find(file_ + " is not a trace that can be appended to"),
+            std::string::npos);
   EXPECT_EQ(content_of(file_), "Dear diary");
 }
 

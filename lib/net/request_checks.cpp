@@ -1,7 +1,7 @@
 #include "net/request_checks.hpp"
 
+#include <algorithm>
 #include <array>
-#include <boost/beast/http/rfc7230.hpp>
 #include <string>
 #include <string_view>
 
@@ -17,6 +17,15 @@ constexpr std::array<std::string_view, 7> write_modifiers = {
 
 HttpResponse rejection(unsigned status, std::string_view detail) {
   return problem(status, detail, {{"reason", "bad_request"}, {"outcome", "not_done"}});
+}
+
+bool has_token(std::string_view list, std::string_view token) {
+  while (!list.empty()) {
+    const std::string_view first = list.substr(0, list.find_first_of(", \t"));
+    if (same_name(first, token)) return true;
+    list.remove_prefix(std::min(first.size() + 1, list.size()));
+  }
+  return false;
 }
 
 bool is_16_bytes_in_base64(std::string_view text) {
@@ -40,8 +49,7 @@ std::optional<HttpResponse> check_write_headers(const HttpRequest& request, cons
 }
 
 std::optional<HttpResponse> check_handshake(const HttpRequest& request) {
-  const std::string connection = request.header_list("connection");
-  if (!boost::beast::http::token_list(connection).exists("upgrade")) {
+  if (!has_token(request.header_list("connection"), "upgrade")) {
     return rejection(400,
                      "A WebSocket handshake needs 'Connection: Upgrade'. A proxy must set it.");
   }

@@ -3,35 +3,11 @@
 #include <algorithm>
 #include <optional>
 
+#include "net/percent.hpp"
+
 namespace net {
 
 namespace {
-
-std::optional<std::uint32_t> hex_digit(char c) {
-  if (c >= '0' && c <= '9') return static_cast<std::uint32_t>(c - '0');
-  if (c >= 'a' && c <= 'f') return static_cast<std::uint32_t>(c - 'a' + 10);
-  if (c >= 'A' && c <= 'F') return static_cast<std::uint32_t>(c - 'A' + 10);
-  return std::nullopt;
-}
-
-/// None when an escape is malformed or stands for a zero byte.
-std::optional<std::string> percent_decoded(std::string_view text) {
-  if (!text.contains('%')) return std::string(text);
-  std::string out;
-  for (std::size_t i = 0; i < text.size(); ++i) {
-    if (text[i] != '%') {
-      out += text[i];
-      continue;
-    }
-    if (text.size() - i < 3) return std::nullopt;
-    const auto high = hex_digit(text[i + 1]);
-    const auto low = hex_digit(text[i + 2]);
-    if (!high || !low || (*high == 0 && *low == 0)) return std::nullopt;
-    out += static_cast<char>(*high * 16 + *low);
-    i += 2;
-  }
-  return out;
-}
 
 bool is_place(std::string_view part) { return part.starts_with('{') && part.ends_with('}'); }
 
@@ -59,7 +35,7 @@ std::expected<std::vector<std::string>, HttpResponse> split_path(std::string_vie
     path.remove_prefix(1);
     const std::size_t end = std::min(path.find('/'), path.size());
     std::optional<std::string> part = percent_decoded(path.substr(0, end));
-    if (!part) return std::unexpected(problem(400, "The path holds a broken percent-escape."));
+    if (!part) return std::unexpected(problem(400, "The path contains an invalid percent-escape."));
     parts.push_back(std::move(*part));
     path.remove_prefix(end);
   }

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <charconv>
 
+#include "net/percent.hpp"
+
 namespace net {
 
 std::optional<std::uint64_t> parse_number(std::string_view text) {
@@ -34,12 +36,15 @@ std::expected<QueryParameters, std::string> query_in(std::string_view query,
       for (const std::string_view of_known : known) {
         taken += (taken.empty() ? "" : ", ") + std::string(of_known);
       }
-      return std::unexpected("behind the '?' this path takes " +
+      return std::unexpected("in the query string this path takes " +
                              (taken.empty() ? "nothing" : "only " + taken));
     }
-    const std::string value(one.substr(std::min(equals + 1, one.size())));
-    if (!parameters.emplace(name, value).second) {
-      return std::unexpected(name + " stands twice behind the '?'");
+    std::string encoded(one.substr(std::min(equals + 1, one.size())));
+    std::ranges::replace(encoded, '+', ' ');
+    const auto value = percent_decoded(encoded);
+    if (!value) return std::unexpected(name + " contains an invalid percent-escape");
+    if (!parameters.emplace(name, *value).second) {
+      return std::unexpected(name + " appears twice in the query string");
     }
     if (end == query.size()) return parameters;
     query.remove_prefix(end + 1);

@@ -17,7 +17,7 @@ std::optional<std::uint64_t> parse_number(std::string_view text);
 /// "; the body must be ..." behind what is wrong with it, which may quote the sender at length.
 std::string with_form(const std::string& wrong, std::string_view form);
 
-/// By name, as sent.
+/// By name. Values are percent-decoded, and '+' is a space.
 using QueryParameters = std::map<std::string, std::string, std::less<>>;
 
 /// What stands behind the '?' of a path, "name=value" with '&' between: only names in `known`, each

@@ -37,13 +37,21 @@ TEST(Text, TakesApartWhatStandsBehindTheQuestionMark) {
   EXPECT_EQ(query_in("max", known), (QueryParameters{{"max", ""}}));
 }
 
+TEST(Text, DecodesQueryValues) {
+  constexpr std::array known = {"after"sv};
+  EXPECT_EQ(query_in("after=a+%2B%26%C3%a9", known), (QueryParameters{{"after", "a +&\xc3\xa9"}}));
+  EXPECT_EQ(query_in("after=%4", known).error(), "after contains an invalid percent-escape");
+}
+
 TEST(Text, RefusesWhatThePathDoesNotTake) {
   constexpr std::array known = {"after"sv, "max"sv};
-  EXPECT_EQ(query_in("least=5", known).error(), "behind the '?' this path takes only after, max");
-  EXPECT_EQ(query_in("Max=5", known).error(), "behind the '?' this path takes only after, max");
-  EXPECT_EQ(query_in("&", known).error(), "behind the '?' this path takes only after, max");
-  EXPECT_EQ(query_in("x", {}).error(), "behind the '?' this path takes nothing");
-  EXPECT_EQ(query_in("max=1&max=1", known).error(), "max stands twice behind the '?'");
+  EXPECT_EQ(query_in("least=5", known).error(),
+            "in the query string this path takes only after, max");
+  EXPECT_EQ(query_in("Max=5", known).error(),
+            "in the query string this path takes only after, max");
+  EXPECT_EQ(query_in("&", known).error(), "in the query string this path takes only after, max");
+  EXPECT_EQ(query_in("x", {}).error(), "in the query string this path takes nothing");
+  EXPECT_EQ(query_in("max=1&max=1", known).error(), "max appears twice in the query string");
   EXPECT_FALSE(query_in("max=1&", known));
   EXPECT_FALSE(query_in("max=1&&after=1", known));
 }

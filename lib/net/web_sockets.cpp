@@ -142,7 +142,7 @@ void WebSocket::on_message(std::string_view message) {
   ++all_.metrics_.web_socket_received;
   if (echoes_) return send(frame_of(stream_.got_text() ? Opening::text : Opening::binary, message));
   if (stream_.got_text()) return all_.driver_.on_text(id_, message);
-  close(websocket::close_code::unknown_data, "Only texts are understood here.");
+  close(websocket::close_code::unknown_data, "Only text messages are supported.");
 }
 
 // ---- Out ----------------------------------------------------------------------------------------
@@ -286,12 +286,12 @@ void WebSockets::close(core::SessionId session) {
   const auto found = sockets_.find(session);
   if (found == sockets_.end()) return;
   found->second->close(websocket::close_code::try_again_later,
-                       "This connection fell behind. Connect again to go on.");
+                       "The connection fell behind, timed out or was reset. Reconnect to resume.");
 }
 
 void WebSockets::shut_down() {
   for_each([](WebSocket& socket) {
-    socket.close(websocket::close_code::going_away, "This server stops. Connect to another.");
+    socket.close(websocket::close_code::going_away, "This server is stopping. Connect to another.");
   });
 }
 

@@ -45,7 +45,7 @@ net::HttpResponse file(std::string_view name, std::string_view text) {
 
 net::HttpResponse part(std::string_view name) {
   const auto found = std::ranges::find(parts, name, &Part::name);
-  if (found == std::end(parts)) return net::problem(404, "No part of a live page has this name.");
+  if (found == std::end(parts)) return net::problem(404, "There is no such dashboard file.");
   return file(name, found->text());
 }
 

@@ -266,7 +266,7 @@ class Starts(ClusterTest):
             ("--id", "--id", "x"),
             ("is not ID=HOST:PORT", "--peers", "1"),
             ("is not ID=HOST:PORT", "--peers", "1=a:1,"),
-            ("stands twice", "--peers", "1=a:1,1=b:1"),
+            ("appears twice", "--peers", "1=a:1,1=b:1"),
             ("does not name node 1 itself", "--peers", "2=a:1"),
             ("an id so large needs --port", "--id", "100000"),
             ("--heartbeat-ms must be less", "--heartbeat-ms", "300"),

@@ -44,12 +44,14 @@ class FullDisk(RealTest):
             pass
         self.assertEqual(status, 507)
         self.assertEqual(broker.ask_json("GET", "/health"), {"status": "disk_full"})
-        broker.wait_for_line("the disk is full")
+        broker.wait_for_line("not ready: The disk is full")
+        self.assertEqual(broker.ask("GET", "/ready")[0], 503)
         for _ in range(20):
             self.assertEqual(broker.end(broker.lease()[0])[0], 204)
         (disk / "photos").unlink()
         os.sync()
         wait_for(lambda: upload() < 400, "room for a task")
+        broker.wait_for_line("ready again")
 
     def test_acks_are_taken_on_a_full_ext4(self):
         self.go_on_when_full("ext4")

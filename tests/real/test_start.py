@@ -49,7 +49,7 @@ class Flags(RealTest):
             ("more", "more"),
             ("--port", "--port", "abc"),
             ("--port", "--port", "65536"),
-            ("--port", "--port", "-1"),
+            ("--port: expected an integer, 0 or more", "--port", "-1"),
             ("--port", "--port"),
             ("--max-queue-length", "--max-queue-length", "0"),
             ("--max-queue-length", "--max-queue-length", "1e3"),
@@ -231,7 +231,7 @@ class DataFolders(RealTest):
         else:
             for file in self.data.iterdir():
                 file.chmod(0o444)
-        self.refused("Permission denied", "Give this user the right", **options)
+        self.refused("Permission denied", "Give this user read and write access", **options)
 
     def test_a_folder_copied_after_the_kill_is_as_good_as_the_first(self):
         self.fill()

@@ -13,7 +13,7 @@ void add_broker_flags(flags::Flags& flags, net::NodeOptions& options, Config& co
   options.http = {"127.0.0.1", 4100};
   net::add_node_flags(flags, options);
   flags.add("--max-queue-length", config.max_queue_length, {1, 10'000'000},
-            "Tasks of one queue that are not completed; beyond: 429");
+            "Maximum unfinished tasks per queue; further enqueues get 429");
 }
 
 int run_any_broker(const Config& config, const net::NodeOptions& options) {

@@ -13,7 +13,7 @@ int main(int argc, char** argv) {
   queue::Config config;
   queue::add_broker_flags(flags, options, config);
   std::string core;
-  flags.add("--core", core, "Run this command as the core, by lines of JSON");
+  flags.add("--core", core, "Run this command as the core, over JSON lines");
   if (const auto ended = flags.parse(argc, argv)) return *ended;
 
   net::start_log();

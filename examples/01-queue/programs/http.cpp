@@ -78,7 +78,7 @@ std::string words_of(Refusal reason) {
     case Refusal::bad_request:
       return "out of range: " + all_ranges();
     case Refusal::no_such_queue:
-      return "there is no such queue; it comes into being with its first task, or by PUT";
+      return "there is no such queue; create it with PUT or by enqueueing a task";
     case Refusal::no_such_task:
       return "this queue has no such task";
     case Refusal::stale_lease:
@@ -88,16 +88,16 @@ std::string words_of(Refusal reason) {
     case Refusal::queue_full:
       return "the queue is full; try again later";
     case Refusal::too_many_queues:
-      return "there are as many queues as there may be";
+      return "the broker has reached its limit of queues";
     case Refusal::too_many_leases:
-      return "this worker, or all together, hold as many tasks as they may; ack some first";
+      return "this worker or the broker has reached its limit of leases; ack some first";
     case Refusal::too_many_waiting:
       return "too many workers wait for tasks; try again later";
     case Refusal::too_many_keys:
-      return "as many idempotency keys are remembered as may be, each for " +
+      return "the limit of idempotency keys is reached; each is kept for " +
              std::to_string(limits.key_window_ms / 1'000) + " s; try again later";
     case Refusal::not_failed:
-      return "the task is no dead letter; nothing was changed";
+      return "the task is not a dead letter; nothing was changed";
     case Refusal::no_room:
       return "the broker's disk is full; acks and nacks are still taken";
   }
@@ -169,6 +169,19 @@ using net::HttpRequest;
 Asked ask_enqueue(const Places& places, const HttpRequest& request) {
   auto tasks = tasks_in(request.body.view());
   if (!tasks) return bad_request(tasks.error());
+  const auto header = api::header_in(request, "Idempotency-Key");
+  if (!header) return bad_request(header.error());
+  if (*header) {
+    std::string key = **header;
+    if (key.size() >= 2 && key.front() == '"' && key.back() == '"')
+      key = key.substr(1, key.size() - 2);
+    if (!is_valid_key(key, Config{}.max_key_bytes))
+      return std::unexpected(refused(Refusal::bad_request));
+    if (tasks->size() != 1 || (!tasks->front().key.empty() && tasks->front().key != key)) {
+      return bad_request("Idempotency-Key needs exactly one task, with no other idempotency_key");
+    }
+    tasks->front().key = std::move(key);
+  }
   return Enqueue{places[0], std::move(*tasks)};
 }
 
@@ -313,6 +326,11 @@ std::expected<Command, net::HttpResponse> Api::command(const HttpRequest& reques
     if (const auto none = api::no_query_in(request); !none) return bad_request(none.error());
   }
   return found->handler(places, request);
+}
+
+bool Api::honors(const HttpRequest& request, std::string_view header) const {
+  const auto found = routes_.find(request);
+  return header == "Idempotency-Key" && found && found->handler == ask_enqueue;
 }
 
 net::HttpResponse Api::response(const Result& result) const {

@@ -34,6 +34,7 @@
 #include <cstddef>
 #include <expected>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "client.hpp"
@@ -62,6 +63,9 @@ class Api {
       return state_of(core.queue_infos(), core.first_tasks(most_tasks), {});
     }
   }
+
+  /// An enqueue may carry its idempotency key in a header.
+  bool honors(const net::HttpRequest& request, std::string_view header) const;
 
   /// "GET /queues/{queue}" and so on: every route.
   std::vector<std::string> routes() const { return routes_.names(); }

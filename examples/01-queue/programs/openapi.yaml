@@ -69,8 +69,9 @@ paths:
       operationId: enqueue
       summary: Put tasks into a queue, all of them or none
       description: |
-        A lost answer leaves open whether the tasks are stored. Who sends them again with the same
-        idempotency_key is answered the id of the first time, for an hour.
+        If the response is lost, the tasks may or may not be stored. For an hour, a retry with the same
+        idempotency_key returns the original id. A single task may carry its key in the
+        Idempotency-Key header instead.
       requestBody:
         required: true
         content:

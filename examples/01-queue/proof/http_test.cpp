@@ -292,8 +292,8 @@ TEST(QueueHttp, RefusesAQueryThatItCannotRead) {
   }
   refused("after=18446744073709551616", "after must be a number from 0 to 18446744073709551615");
   refused("after=", "after must be a number");
-  refused("max=1&max=1", "max stands twice");
-  refused("after=1&max=1&after=2", "after stands twice");
+  refused("max=1&max=1", "max appears twice");
+  refused("after=1&max=1&after=2", "after appears twice");
   for (const std::string query :
        {"more=1", "Max=1", "max=1&", "&max=1", "=1", "&", "max=1&&after=2"}) {
     refused(query, "this path takes only after, max");
@@ -456,11 +456,11 @@ TEST(QueueHttp, SaysWhyWithAProblemDocument) {
       {Refusal::no_such_task, 404, "no such task"},
       {Refusal::stale_lease, 409, "no longer held under this lease"},
       {Refusal::queue_full, 429, "full"},
-      {Refusal::too_many_queues, 429, "as many queues as"},
+      {Refusal::too_many_queues, 429, "limit of queues"},
       {Refusal::too_many_leases, 429, "ack some first"},
       {Refusal::too_many_waiting, 429, "too many workers wait"},
-      {Refusal::too_many_keys, 429, "idempotency keys are remembered as may be, each for 3600 s"},
-      {Refusal::not_failed, 409, "no dead letter"},
+      {Refusal::too_many_keys, 429, "idempotency keys is reached; each is kept for 3600 s"},
+      {Refusal::not_failed, 409, "not a dead letter"},
       {Refusal::no_room, 507, "disk is full"},
   };
   EXPECT_EQ(all.size(), wire::description<Refusal>.values.size());

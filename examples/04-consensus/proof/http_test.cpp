@@ -91,14 +91,14 @@ TEST_F(RaftHttp, RefusesWhatIsNoKey) {
   for (const std::string method : {"GET", "PUT", "DELETE"}) {
     expect_refused(ask(method, "/kv/" + std::string(513, 'k')), 400, "1 to 512 bytes of UTF-8");
     expect_refused(ask(method, "/kv/%FF"), 400, "1 to 512 bytes of UTF-8");
-    expect_refused(ask(method, "/kv/%2E%2E"), 400, "are no keys");
-    expect_refused(ask(method, "/kv/."), 400, "are no keys");
+    expect_refused(ask(method, "/kv/%2E%2E"), 400, "are not valid keys");
+    expect_refused(ask(method, "/kv/."), 400, "are not valid keys");
     for (const std::string path : {"/kv/%00", "/kv/%zz"}) {
       EXPECT_EQ(ask(method, path).error().status, 400u) << path;
     }
     EXPECT_EQ(ask(method, "/kv/").error().status, 404u);
   }
-  expect_refused(ask("POST", "/kv/../append"), 400, "are no keys");
+  expect_refused(ask("POST", "/kv/../append"), 400, "are not valid keys");
 }
 
 TEST_F(RaftHttp, AsksLinearizablyUnlessTheQuestionSaysStale) {
@@ -128,7 +128,7 @@ TEST_F(RaftHttp, ReadsConditionsAsExpectedVersions) {
   }
   expect_refused(put({{"If-None-Match", "\"17\""}}), 400, "If-None-Match must be *");
   expect_refused(put({{"If-Match", "\"1\""}, {"If-None-Match", "*"}}), 400, "exclude each other");
-  expect_refused(put({{"If-Match", "\"1\""}, {"If-Match", "\"2\""}}), 400, "stands twice");
+  expect_refused(put({{"If-Match", "\"1\""}, {"If-Match", "\"2\""}}), 400, "appears twice");
   expect_refused(ask("DELETE", "/kv/a", "", {{"If-None-Match", "*"}}), 400, "not there");
 }
 
@@ -157,13 +157,13 @@ TEST_F(RaftHttp, RefusesHalfASession) {
     expect_refused(ask(method, path, "", {{"Raft-Sequence", "1"}}), 400, "both or neither");
     for (const std::string wrong : {"0", "-1", "x", "", "1.0", "18446744073709551616"}) {
       expect_refused(ask(method, path, "", {{"Raft-Session", wrong}, {"Raft-Sequence", "1"}}), 400,
-                     "Raft-Session must be a number from 1 on");
+                     "Raft-Session must be a positive integer");
       expect_refused(ask(method, path, "", {{"Raft-Session", "1"}, {"Raft-Sequence", wrong}}), 400,
-                     "Raft-Sequence must be a number from 1 on");
+                     "Raft-Sequence must be a positive integer");
     }
     expect_refused(ask(method, path, "",
                        {{"Raft-Session", "1"}, {"Raft-Session", "2"}, {"Raft-Sequence", "1"}}),
-                   400, "stands twice");
+                   400, "appears twice");
   }
 }
 
@@ -213,7 +213,7 @@ TEST_F(RaftHttp, RefusesChangesThatItCannotRead) {
   }
   expect_refused(ask("POST", "/cluster/members", R"({"changes":[)" + many + "]}"), 400, "1 to 15");
   for (const std::string id : {"0", "x", "-1", "4294967296"}) {
-    expect_refused(ask("DELETE", "/cluster/members/" + id), 400, "a number from 1 on");
+    expect_refused(ask("DELETE", "/cluster/members/" + id), 400, "a positive integer");
   }
 }
 

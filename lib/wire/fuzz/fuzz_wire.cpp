@@ -6,7 +6,7 @@
 
 #include "core/require.hpp"
 #include "wire/frame.hpp"
-#include "wire/json.hpp"
+#include "wire/fuzz/json_round_trip.hpp"
 #include "wire/samples_test.hpp"
 #include "wire/trace.hpp"
 
@@ -23,18 +23,6 @@ void binary(std::string_view input) {
   core::require(sharing.has_value() == value.has_value(),
                 "shared storage changes what is accepted");
   if (sharing) core::require(wire::encode(*sharing) == input, "shared storage changes the value");
-}
-
-/// JSON has several ways to write a value (spaces, order): after one round the text must stay.
-template <class T>
-void json(std::string_view input) {
-  const auto value = wire::from_json<T>(input);
-  if (!value) return;
-  const std::string text = wire::to_json(*value);
-  const auto again = wire::from_json<T>(text);
-  core::require(again.has_value(), "what was written as JSON cannot be read");
-  core::require(wire::to_json(*again) == text, "JSON changes when it is read and written");
-  core::require(wire::encode(*again) == wire::encode(*value), "JSON changes the value");
 }
 
 /// The next byte is the size of the chunks.
@@ -91,10 +79,10 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
       frames(input);
       break;
     case 5:
-      json<sample::Everything>(input);
+      wire::check_json_round_trip<sample::Everything>(input);
       break;
     case 6:
-      json<core::Input<Protocol>>(input);
+      wire::check_json_round_trip<core::Input<Protocol>>(input);
       break;
     default:
       trace(input);

@@ -177,7 +177,7 @@ class Asking(Machine):
             sorted(re.findall(r"^  \S+ {2,}\S.*", self.lab(*arguments).stderr, re.MULTILINE))
             for arguments in [["test", "--all"], in_turn]
         ]
-        self.assertIn("clang-tidy-19", "\n".join(planned[0]))
+        self.assertIn("clang-tidy-", "\n".join(planned[0]))
         self.assertEqual(*planned)
 
     def test_each_set_of_the_parts_is_named_once(self):

@@ -1,12 +1,13 @@
 """Runs clang-tidy on translation units from CMake's compilation database.
 
-Most of its time goes into library headers, so existing code is checked a target at a time, as the unity build compiles
+Much of its time goes into library headers, so existing code is checked a target at a time, as the unity build compiles
 it. A few checks look only at a unit's main file, so a new source file is checked on its own.
 """
 
 import json
 import os
 import re
+import shutil
 import subprocess
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
@@ -16,6 +17,8 @@ from pathlib import Path
 from files import written_in
 from scripts import findings_of
 
+# Version 22 skips library headers, which nearly halves the time. Debian 12 has it only in its security updates.
+PROGRAM = shutil.which("clang-tidy-22") or "clang-tidy-19"
 BUILD = Path("build/lint")
 INCLUDE = re.compile(r'^#include "(.+)"', re.MULTILINE)
 # GoogleTest makes the full set slow, and a test shows most of its mistakes by failing. These checks find what a
@@ -92,7 +95,7 @@ def run(units: list[Unit]) -> Iterator[str]:
         checks = list(CHECKS_OF_TESTS) if unit.is_test else []
         if unit.main.parent.name == "Unity":
             checks.append("-bugprone-suspicious-include")  # including .cpp files is what it is for
-        return findings_of("clang-tidy-19", "--quiet", "-p", database, f"--checks={','.join(checks)}", unit.main)
+        return findings_of(PROGRAM, "--quiet", "-p", database, f"--checks={','.join(checks)}", unit.main)
 
     with ThreadPoolExecutor(os.cpu_count()) as pool:
         for number, (unit, findings) in enumerate(zip(units, pool.map(run_one, units), strict=True), start=1):

@@ -87,6 +87,7 @@ function(lab_process_test name)
   endif()
 endfunction()
 
+lab_process_test(hand-out)
 lab_process_test(worker-dies)
 lab_process_test(late-worker)
 lab_process_test(retry)

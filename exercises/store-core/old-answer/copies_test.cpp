@@ -22,13 +22,31 @@ Bench half_written() {
 
 TEST(OldAnswer, AReadFindsTheNewestOfAMajority) {
   Bench bench = half_written();
-  EXPECT_EQ(value_in(bench.ask(Get{"alps"}, 3)), "new.jpg");
+  EXPECT_EQ(value_in(bench.ask(Get{"alps"}, 3)), "new.jpg")
+      << "A read cannot finish until repair_those_behind has updated enough stale replicas.";
 }
 
 TEST(OldAnswer, WhoHasAnOldCopyIsSentTheNewOne) {
   Bench bench = half_written();
   bench.ask(Get{"alps"}, 3);
   EXPECT_EQ(value_in(bench.ask(Get{"alps", Level::one}, 1)), "new.jpg");
+}
+
+TEST(OldAnswer, ALaterReadNeverReturnsAnOlderValue) {
+  Bench bench = half_written();
+  ASSERT_EQ(value_in(bench.ask(Get{"alps"}, 3)), "new.jpg");
+  bench.kill(3);
+  EXPECT_EQ(value_in(bench.ask(Get{"alps"}, 1)), "new.jpg")
+      << "Ann read the new photo, and after that Pat read the old one.";
+}
+
+TEST(OldAnswer, AReadWaitsForTheVersionThatItsClientHasSeen) {
+  Bench bench = half_written();
+  const std::optional<Result> first = bench.ask(Get{"alps", Level::one}, 3);
+  const Found* seen = first ? std::get_if<Found>(&*first) : nullptr;
+  ASSERT_NE(seen, nullptr);
+  EXPECT_EQ(value_in(bench.ask(Get{"alps", Level::one, seen->version}, 1)), "new.jpg")
+      << "is_done must be false while the newest version is below operation.at_least.";
 }
 
 }  // namespace store

@@ -30,4 +30,13 @@ TEST(Albums, WhatIsDeletedIsMissing) {
   EXPECT_TRUE(is_missing(bench.ask(Get{"alps"})));
 }
 
+TEST(Albums, AnEmptyValueIsFound) {
+  Bench bench;
+  EXPECT_TRUE(is_written(bench.ask(put("alps", ""))));
+  const std::optional<Result> result = bench.ask(Get{"alps"});
+  ASSERT_TRUE(result && std::holds_alternative<Found>(*result))
+      << "An empty value is still a value. Only an entry with no value at all is a deletion.";
+  EXPECT_EQ(value_in(result), "");
+}
+
 }  // namespace store

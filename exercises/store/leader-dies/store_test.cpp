@@ -32,4 +32,14 @@ TEST(LeaderDies, TheHighestIsBackAndLeadsAgain) {
   EXPECT_FALSE(is_written(bench.ask(put("alps", "lake.jpg"), 2)));
 }
 
+TEST(LeaderDies, NobodyTakesOverBeforeTheTimeout) {
+  Bench bench(3);
+  bench.pass(1s);
+  bench.kill(3);
+  bench.pass(350ms);  // its last heartbeat is at most 100 ms older than that
+  EXPECT_FALSE(is_written(bench.ask(put("alps", "lake.jpg", Level::one), 2)))
+      << "Node 2 took over before silence_ms (500) had passed. Check your units: count() of the "
+         "difference between two instants is in microseconds.";
+}
+
 }  // namespace store

@@ -277,7 +277,8 @@ class Claims(TestCase):
     def test_of_one_exercise_its_own_claims_are_tried(self):
         names = [claim_of().name for claim_of in check.claims_of(["albums"])]
         self.assertEqual(names, ["stage_store_1-one-node", "albums_starter", "albums_solution",
-                                 "albums_forgotten-in-memory", "albums_empty-not-missing"])
+                                 "albums_forgotten-in-memory", "albums_empty-not-missing",
+                                 "albums_empty-is-missing"])
 
     def test_what_a_stage_sets_the_simulator_is_told(self):
         simulator = check.compiled_simulator("albums", EXERCISES["albums"].solution)

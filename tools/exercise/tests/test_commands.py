@@ -71,7 +71,7 @@ class Commands(TestCase):
 
     def test_hints_tell_more_one_after_the_other(self):
         said = [words_of(lambda n=n: commands.hint(WORKER_DIES, n))[1] for n in (1, 2, 3)]
-        self.assertIn("What must the broker still know", said[0])
+        self.assertIn("What must the broker remember", said[0])
         self.assertIn("./lab exercise hint worker-dies 2 tells more", said[0])
         self.assertIn("worker-dies 3 tells more", said[1])
         self.assertNotIn("tells more", said[2])

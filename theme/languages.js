@@ -2,6 +2,7 @@
 // commands that start an exercise get the matching --in. CONTRIBUTING.md shows the markup.
 (() => {
   const KEY = 'course-language';
+  /** @type {Record<string, string>} */
   const LABELS = { cpp: 'C++', python: 'Python', typescript: 'TypeScript' };
   const LANGUAGES = Object.keys(LABELS);
   // The exercises that exist in all three languages. A browser test compares this with exercises/.
@@ -9,34 +10,42 @@
   const START = /\.\/lab exercise (?:start|reset) ([\w-]+)(?![\w-]|.* --in\b)/g;
 
   const flags = [...document.querySelectorAll('main code')].flatMap(addFlags);
-  const transcripts = new Set(flags.map((flag) => flag.closest('main > pre')).filter(Boolean));
+  const transcripts = new Set(flags.flatMap((flag) => flag.closest('main > pre') ?? []));
   const listings = Array.from(document.querySelectorAll('main .tabs'), listingPanels);
   const groups = [...listings, ...Array.from(transcripts, commandPanel)].map(addTabs);
   show(remembered());
   addEventListener('storage', () => show(remembered())); // chosen in another window
 
-  /** Puts an empty span, for --in, after the exercise's name in each command that accepts it. */
+  /**
+   * Puts an empty span, for --in, after the exercise's name in each command that accepts it.
+   * @param {Element} code
+   */
   function addFlags(code) {
     const commands = [...code.textContent.matchAll(START)].filter(([, name]) => TRANSLATED.includes(name));
     return commands.map((command) => {
       // The highlighter may have split the command into several text nodes.
       const texts = document.createTreeWalker(code, NodeFilter.SHOW_TEXT);
       let offset = command.index + command[0].length;
-      while (offset > texts.nextNode().length) offset -= texts.currentNode.length;
+      const text = () => /** @type {Text} */ (texts.currentNode);
+      while (texts.nextNode() && offset > text().length) offset -= text().length;
       const flag = document.createElement('span');
-      texts.currentNode.splitText(offset).before(flag);
+      text().splitText(offset).before(flag);
       return flag;
     });
   }
 
-  /** A <details> named after a language becomes its panel; everything else is the C++ panel. */
+  /**
+   * A <details> named after a language becomes its panel; everything else is the C++ panel.
+   * @param {Element} box
+   */
   function listingPanels(box) {
+    /** @type {Record<string, HTMLElement>} */
     const panels = {};
     for (const child of [...box.children]) {
       const summary = child.querySelector(':scope > summary');
       const named = LANGUAGES.find((language) => LABELS[language] === summary?.textContent);
       const language = named ?? 'cpp';
-      if (named) summary.remove();
+      if (named) summary?.remove();
       panels[language] ??= document.createElement('div');
       panels[language].append(...(named ? child.childNodes : [child]));
     }
@@ -44,7 +53,10 @@
     return { box, panels };
   }
 
-  /** A transcript is one panel that all languages share, since only its flag differs. */
+  /**
+   * A transcript is one panel that all languages share, since only its flag differs.
+   * @param {Element} transcript
+   */
   function commandPanel(transcript) {
     const box = document.createElement('div');
     const panel = document.createElement('div');
@@ -55,11 +67,15 @@
     return { box, panels: Object.fromEntries(LANGUAGES.map((language) => [language, panel])) };
   }
 
+  /**
+   * @param {{box: Element, panels: Record<string, HTMLElement>}} group
+   * @param {number} number
+   */
   function addTabs({ box, panels }, number) {
     const list = document.createElement('div');
     list.setAttribute('role', 'tablist');
     list.setAttribute('aria-label', 'Programming language');
-    list.addEventListener('keydown', moveFocus);
+    list.addEventListener('keydown', (event) => moveFocus(event, [...list.querySelectorAll('button')]));
     box.prepend(list);
     return Object.entries(panels).map(([language, panel]) => {
       const tab = document.createElement('button');
@@ -77,17 +93,24 @@
     });
   }
 
-  function moveFocus(event) {
-    const tabs = [...event.currentTarget.children];
-    const at = tabs.indexOf(event.target);
+  /**
+   * @param {KeyboardEvent} event
+   * @param {HTMLElement[]} tabs
+   */
+  function moveFocus(event, tabs) {
+    const at = tabs.indexOf(/** @type {HTMLElement} */ (event.target));
     const to = { ArrowLeft: at - 1, ArrowRight: (at + 1) % tabs.length, Home: 0, End: -1 }[event.key];
     if (to === undefined || event.altKey || event.ctrlKey || event.metaKey) return;
     event.preventDefault();
     event.stopPropagation(); // mdBook would turn the page
-    tabs.at(to).focus();
-    tabs.at(to).click();
+    tabs.at(to)?.focus();
+    tabs.at(to)?.click();
   }
 
+  /**
+   * @param {string} language
+   * @param {Element} tab
+   */
   function choose(language, tab) {
     // Listings further up change height, so scroll to keep this tab where it was.
     const top = tab.getBoundingClientRect().top;
@@ -108,6 +131,7 @@
     }
   }
 
+  /** @param {string} language */
   function show(language) {
     for (const flag of flags) flag.textContent = language === 'cpp' ? '' : ` --in ${language}`;
     for (const group of groups) {

@@ -1,5 +1,6 @@
 // A reconnecting WebSocket client, to paste into the browser's console on the chat's page.
 // It solves the exercise in the chapter "WebSockets".
+/** @param {{log?: number, after?: number}} position */
 // ANCHOR: client
 function follow(position = {}, delayMs = 300) {
   // ANCHOR: connect

@@ -287,7 +287,7 @@ TEST(QueueHttp, RefusesAQueryThatItCannotRead) {
     expect_refused(ask("GET", "/queues/mail/dead?" + query), bad_request, words);
   };
   for (const std::string query : {"max", "max=", "max=-1", "max=01", "max=1.5", "max=x", "max=1 ",
-                                  "max=%31", "max=4294967296", "max==1"}) {
+                                  "max=%2B1", "max=4294967296", "max==1"}) {
     refused(query, "max must be a number from 0 to 4294967295");
   }
   refused("after=18446744073709551616", "after must be a number from 0 to 18446744073709551615");

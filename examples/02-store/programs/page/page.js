@@ -48,7 +48,7 @@ byId('ask').addEventListener('submit', async (event) => {
   const body = pressed.value === 'PUT' ? String(form.get('value')) : undefined;
   byId('result').textContent = 'Waiting for an answer …';
   try {
-    const response = await fetch(path, { method: pressed.value, body });
+    const response = await fetch(path, { method: pressed.value, body, signal: AbortSignal.timeout(15000) });
     byId('result').textContent = await answerOf(response, key);
   } catch {
     byId('result').textContent = 'No answer: nobody knows what became of it.';

@@ -49,7 +49,8 @@ byId('ask').addEventListener('submit', async (event) => {
   const path = `kv/${encodeURIComponent(key)}${pressed.value === 'STALE' ? '?consistency=stale' : ''}`;
   byId('result').textContent = 'Waiting for an answer …';
   try {
-    const response = await fetch(path, writes ? { method: 'PUT', body: String(form.get('value')) } : {});
+    const request = writes ? { method: 'PUT', body: String(form.get('value')) } : {};
+    const response = await fetch(path, { ...request, signal: AbortSignal.timeout(15000) });
     byId('result').textContent = await answerOf(response, key);
   } catch {
     byId('result').textContent = 'No answer: nobody knows what became of it.';

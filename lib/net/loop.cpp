@@ -146,6 +146,7 @@ class Loop::Impl final : public HttpSink {
   std::vector<std::shared_ptr<HttpSession>> dirty_;
   std::uint64_t last_session_ = 0;
   std::uint64_t open_requests_ = 0;  // handed to the core and not answered
+  std::uint64_t request_bytes_ = 0;  // of all bodies so far
   std::uint64_t writes_under_way_ = 0;
   std::uint64_t unsynced_bytes_ = 0;
   SteadyTime wrote_at_;
@@ -187,11 +188,13 @@ std::expected<void, std::string> Loop::Impl::run() {
 /// one is better where its writes share a sync or its pushes a packet, and before a time-out, which
 /// an unread heartbeat may call off.
 void Loop::Impl::take_inputs() {
-  if (take_what_is_there(io_, !has_something_to_do(), short_turn)) return;
+  const auto bytes = [this] { return request_bytes_ + peers_.bytes_received(); };
+  const auto is_full = [&, limit = bytes() + turn_bytes] { return bytes() >= limit; };
+  if (take_what_is_there(io_, !has_something_to_do(), short_turn, is_full)) return;
   const bool is_writing = now() < wrote_at_ + std::chrono::milliseconds(100);
   const bool shares_work = is_writing || web_sockets_.size() > 0;
   if (!peers_.has_peers() || shares_work || is_due(driver_.next_timeout())) {
-    take_what_is_there(io_, false, long_turn - short_turn);
+    take_what_is_there(io_, false, long_turn - short_turn, is_full);
   }
 }
 
@@ -330,6 +333,7 @@ std::optional<HttpResponse> Loop::Impl::own_answer(const HttpRequest& http) {
 
 void Loop::Impl::on_request(HttpSession& session, core::RequestId request, HttpRequest http) {
   ++metrics_.requests;
+  request_bytes_ += http.body.size();
   if (const auto origin = guard_.named_origin(http); !origin.empty()) {
     session.let_read(request, origin);
   }

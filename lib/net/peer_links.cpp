@@ -330,6 +330,7 @@ class PeerReceiver : public std::enable_shared_from_this<PeerReceiver> {
     // What this node goes by may have changed since the hello.
     if (const auto why = links_->driver_.objection(link_->first, badge_)) return turn_away(*why);
     ++links_->counts_.received;
+    links_->bytes_received_ += frame.payload.size();
     return links_->driver_.on_peer(link_->first, badge_, frame.payload) ||
            refuse("it sent a malformed message");
   }

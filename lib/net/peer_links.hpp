@@ -69,6 +69,7 @@ class PeerLinks {
   const LinkFaults& faults() const { return faults_; }
 
   PeerCounts counts() const;
+  std::uint64_t bytes_received() const { return bytes_received_; }
 
  private:
   friend class PeerSender;
@@ -88,6 +89,7 @@ class PeerLinks {
   const NodeOptions& options_;
   Driver& driver_;
   PeerCounts counts_;
+  std::uint64_t bytes_received_ = 0;
   LinkFaults faults_;
   Port port_;
   std::map<core::NodeId, Addresses> peers_;      // that the core has named

@@ -8,6 +8,7 @@
 #include <boost/asio/steady_timer.hpp>
 #include <cstdint>
 #include <optional>
+#include <type_traits>
 
 #include "core/time.hpp"
 #include "net/clocks.hpp"
@@ -21,12 +22,17 @@ inline constexpr std::chrono::milliseconds sweep_interval(100);
 inline constexpr std::uint32_t short_turn = 32;
 inline constexpr std::uint32_t long_turn = 1'024;
 
-/// Waits until something is there, or not at all, then takes what is there, up to a limit. False if
-/// more may be left.
-inline bool take_what_is_there(boost::asio::io_context& io, bool wait,
-                               std::uint32_t most = long_turn) {
+/// How many bytes of requests and peer messages end a turn. Nothing is sent until a turn has copied
+/// all of its input for the disk and the peers, so a larger one would delay heartbeats.
+inline constexpr std::uint64_t turn_bytes = 1 << 20;
+
+/// Waits until something is there, or not at all, then takes what is there, up to a limit or until
+/// `is_full`. False if more may be left.
+template <class IsFull = std::false_type>
+bool take_what_is_there(boost::asio::io_context& io, bool wait, std::uint32_t most = long_turn,
+                        IsFull is_full = {}) {
   if (wait) io.run_one();
-  for (std::uint32_t taken = 0; taken < most; ++taken) {
+  for (std::uint32_t taken = 0; taken < most && !is_full(); ++taken) {
     if (io.poll_one() == 0) return true;
   }
   return false;

@@ -27,6 +27,14 @@ TEST(Turn, StaysShortHoweverMuchIsThere) {
   EXPECT_EQ(done, 1'024);
 }
 
+TEST(Turn, EndsEarlyWhenItIsFull) {
+  boost::asio::io_context io(1);
+  int done = 0;
+  post_all(io, 32, done);
+  EXPECT_FALSE(take_what_is_there(io, true, long_turn, [&] { return done >= 3; }));
+  EXPECT_EQ(done, 3);
+}
+
 TEST(Turn, TellsWhetherAShortOneHasLeftSomething) {
   boost::asio::io_context io(1);
   int done = 0;

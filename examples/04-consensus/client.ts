@@ -1,139 +1,178 @@
-// Asks the cluster until it has an answer. Any node will do: it hands on what only the leader can
-// do. Node 24 runs TypeScript as it stands.
+// A client for the Raft cluster. It can use any node, because followers forward requests to the
+// leader. It needs Node 22.18 or later, which runs TypeScript directly.
 //
 //   node client.ts put greeting hello
 //   node client.ts append greeting ', world'
 //   node client.ts get greeting
+//
+// Exit status: 0 done, 1 not done or no such key, 2 bad arguments, 3 outcome unknown.
 import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
 
-const answerLimitMs = 10_000; // longer than a node waits for the cluster
-const firstPauseMs = 100;
-const longestPauseMs = 2_000;
+const attemptTimeoutMs = 10_000; // longer than a node's own request timeout
+const firstBackoffMs = 100;
+const maxBackoffMs = 2_000;
 
 type Outcome = "done" | "not_done" | "unknown";
-type Answer = { outcome: Outcome; status?: number; headers: Headers; body: Uint8Array };
+// Status 0: no response arrived.
+type Reply = { outcome: Outcome; detail: string; status: number; headers: Headers; body: Uint8Array };
 type Request = { method: string; path: string; body?: string; headers?: Record<string, string> };
 
 class NotDone extends Error {} // nothing was changed, and nothing will be
-class Unknown extends Error {} // the change may have been made, or may still be made, or not
+class SessionExpired extends NotDone {} // the session was evicted, or the cluster was reset
+class Unknown extends Error {} // the write may or may not take effect
 
 function pathOf(key: string): string {
+  if (["", ".", ".."].includes(key)) throw new NotDone('a key cannot be empty, "." or ".."');
   return `/kv/${encodeURIComponent(key)}`;
 }
 
 // Retry-After is a number of seconds or, from some proxies, a date.
-function msUntil(retryAfter: string | null): number {
-  const seconds = Number(retryAfter ?? 0);
-  const ms = Number.isNaN(seconds) ? Date.parse(retryAfter!) - Date.now() : 1_000 * seconds;
-  return Number.isNaN(ms) ? 0 : Math.min(ms, 2 ** 31 - 1); // a timer knows no more
+function msUntil(retryAfter: string): number {
+  const seconds = Number(retryAfter);
+  const ms = Number.isNaN(seconds) ? Date.parse(retryAfter) - Date.now() : 1_000 * seconds;
+  return Number.isNaN(ms) ? 0 : Math.min(ms, 2 ** 31 - 1); // the longest timer
 }
 
-// What an error says. That of a proxy may be no JSON.
-function toldIn(body: Uint8Array): { outcome?: Outcome; detail?: string } {
+// Empty if the body is something else, such as a proxy's error page.
+function jsonObject(body: Uint8Array): { outcome?: Outcome; detail?: string; session?: number } {
   try {
-    return JSON.parse(new TextDecoder().decode(body));
+    return JSON.parse(new TextDecoder().decode(body)) ?? {};
   } catch {
     return {};
   }
 }
 
 class Cluster {
-  private session?: number;
+  private session?: Record<string, string>; // the headers that identify it
   private sequence = 0;
-  private servers: string[]; // the first is asked
-  private patienceMs: number;
+  private servers: string[]; // requests go to the first
+  private timeoutMs: number;
 
-  constructor(servers: string[], patienceMs: number) {
+  constructor(servers: string[], timeoutMs: number) {
     const first = Math.floor(Math.random() * servers.length);
     this.servers = [...servers.slice(first), ...servers.slice(0, first)];
-    this.patienceMs = patienceMs;
+    this.timeoutMs = timeoutMs;
   }
 
-  // The value; nothing if there is no such key.
+  // The value, or undefined if there is no such key.
   async get(key: string): Promise<Uint8Array | undefined> {
-    const answer = await this.ask({ method: "GET", path: pathOf(key) });
-    return answer.status === 404 ? undefined : answer.body;
+    const reply = await this.request({ method: "GET", path: pathOf(key) });
+    return reply.status === 404 ? undefined : reply.body;
   }
 
-  // The key's new version. In a session the change may be sent again: the cluster knows its number,
-  // and makes it once. Without one, a lost answer is the end: nobody knows.
-  async change(method: string, path: string, body: string, once: boolean): Promise<string> {
-    if (!once) return (await this.ask({ method, path, body }, false)).headers.get("ETag")!;
+  // Returns the key's new version. Only a session makes it safe to retry after a lost response.
+  async write(method: string, path: string, body: string, once: boolean): Promise<string> {
+    const send = async () => this.request({ method, path, body, headers: once ? await this.nextInSession() : {} });
+    const reply = await send().catch((error: unknown) => {
+      if (!(error instanceof SessionExpired)) throw error;
+      this.session = undefined;
+      return send();
+    });
+    const version = reply.headers.get("ETag");
+    if (version === null) throw new Unknown(`${this.servers[0]} returned no version. Is it a Raft node?`);
+    return version;
+  }
+
+  private async nextInSession(): Promise<Record<string, string>> {
     if (this.session === undefined) {
-      const opened = await this.ask({ method: "POST", path: "/sessions" });
-      this.session = JSON.parse(new TextDecoder().decode(opened.body)).session;
+      const reply = await this.request({ method: "POST", path: "/sessions" });
+      const number = jsonObject(reply.body).session;
+      if (!Number.isInteger(number)) throw new NotDone(`${this.servers[0]} returned no session. Is it a Raft node?`);
+      this.session = { "Raft-Session": `${number}` };
+      const cluster = reply.headers.get("Raft-Cluster");
+      if (cluster) this.session["Raft-Cluster"] = cluster;
     }
-    const number = { "Raft-Session": `${this.session}`, "Raft-Sequence": `${++this.sequence}` };
-    return (await this.ask({ method, path, body, headers: number })).headers.get("ETag")!;
+    return { ...this.session, "Raft-Sequence": `${++this.sequence}` };
   }
 
-  private async ask(request: Request, repeatable = true): Promise<Answer> {
-    const end = Date.now() + this.patienceMs;
-    let inDoubt = false; // whether one of the attempts may have changed something
-    for (let limitMs = firstPauseMs; ; limitMs = Math.min(2 * limitMs, longestPauseMs)) {
-      const answer = await this.askOnce(request);
-      const { outcome, status } = answer;
-      const reads = request.method === "GET";
-      if (outcome === "done" || (reads && status === 404)) return answer;
-      inDoubt ||= outcome === "unknown" && !reads;
-      const later = status === undefined || status === 429 || status >= 500;
-      if (!later || (inDoubt && !repeatable) || Date.now() > end) {
-        const silent = status === undefined ? "no answer came" : `status ${status}`;
-        const words = toldIn(answer.body).detail ?? silent;
-        throw inDoubt ? new Unknown(words) : new NotDone(words);
+  // Retries on the next server until the request succeeds, fails permanently or times out.
+  private async request(request: Request): Promise<Reply> {
+    const deadline = performance.now() + this.timeoutMs;
+    const writes = request.method !== "GET" && request.path !== "/sessions";
+    let inDoubt = false; // whether an attempt may have taken effect
+    const reported = new Set<string>();
+    for (let backoffMs = firstBackoffMs; ; backoffMs = Math.min(2 * backoffMs, maxBackoffMs)) {
+      const timeoutMs = Math.min(attemptTimeoutMs, Math.max(1_000, deadline - performance.now()));
+      const reply = await this.attempt(request, timeoutMs);
+      const { outcome, status, detail } = reply;
+      if (outcome === "done") return reply;
+      inDoubt ||= writes && outcome === "unknown";
+      const temporary = status === 0 || status === 429 || status >= 500;
+      const remainingMs = deadline - performance.now();
+      if (!temporary || (inDoubt && !request.headers?.["Raft-Session"]) || remainingMs <= 0) {
+        if (inDoubt) throw new Unknown(detail);
+        throw status === 410 ? new SessionExpired(detail) : new NotDone(detail);
       }
-      this.servers.push(this.servers.shift()!);
-      const retryAfterMs = msUntil(answer.headers.get("Retry-After"));
-      // By chance, so that all who failed together do not come back together.
-      await sleep(Math.max(retryAfterMs, limitMs * (0.5 + Math.random() / 2)));
+      if (!reported.has(detail)) console.error(`retrying: ${detail}`);
+      reported.add(detail);
+      this.servers.push(...this.servers.splice(0, 1));
+      // Jitter keeps clients that failed together from retrying together.
+      const delayMs = Math.max(msUntil(reply.headers.get("Retry-After") ?? "0"), backoffMs * (0.5 + Math.random() / 2));
+      await sleep(Math.min(delayMs, remainingMs));
     }
   }
 
-  private async askOnce({ method, path, body, headers }: Request): Promise<Answer> {
+  private async attempt({ method, path, body, headers }: Request, timeoutMs: number): Promise<Reply> {
+    const server = this.servers[0];
     try {
-      const signal = AbortSignal.timeout(answerLimitMs);
-      const url = `http://${this.servers[0]}${path}`;
-      const response = await fetch(url, { method, body, headers, signal });
+      const signal = AbortSignal.timeout(Math.ceil(timeoutMs));
+      const response = await fetch(`http://${server}${path}`, { method, body, headers, signal, redirect: "manual" });
+      const { status } = response;
       const bytes = new Uint8Array(await response.arrayBuffer());
-      const answer = { status: response.status, headers: response.headers, body: bytes };
-      if (response.status < 400) return { ...answer, outcome: "done" };
-      // An error that does not say is one of the host: below 500 the cluster was not asked.
-      const silent = response.status < 500 ? "not_done" : "unknown";
-      return { ...answer, outcome: toldIn(bytes).outcome ?? silent };
+      const problem = status >= 300 ? jsonObject(bytes) : {};
+      // An error without an outcome never reached the cluster if its status is below 500.
+      let outcome = problem.outcome ?? (status < 500 ? "not_done" : "unknown");
+      if (status < 300 || (method === "GET" && status === 404 && problem.outcome)) outcome = "done";
+      return { outcome, detail: problem.detail ?? `status ${status}`, status, headers: response.headers, body: bytes };
     } catch (error) {
-      const notSent = (error as any).cause?.code === "ECONNREFUSED";
+      const { code, syscall, message } = ((error as Error).cause ?? error) as NodeJS.ErrnoException;
+      const notSent = code === "ECONNREFUSED" || syscall === "connect" || syscall === "getaddrinfo";
+      const detail = `${notSent ? "cannot connect to" : "no response from"} ${server} (${message || code})`;
       const outcome = notSent ? "not_done" : "unknown";
-      return { outcome, headers: new Headers(), body: new Uint8Array() };
+      return { outcome, detail, status: 0, headers: new Headers(), body: new Uint8Array() };
     }
   }
 }
 
 const usage =
-  "client.ts [--server HOST:PORT]... [--patience-s 60] [--no-session] get KEY | put KEY VALUE | append KEY VALUE";
+  "client.ts [--server HOST:PORT]... [--timeout-s 60] [--no-session] get KEY | put KEY VALUE | append KEY VALUE";
+
+function address(text: string): string {
+  if (URL.canParse(`http://${text}`) && !/[\s/?#@]|:0*$/.test(text)) return text;
+  throw new TypeError(`--server: expected HOST:PORT, such as 127.0.0.1:4401, but got '${text}'`);
+}
 
 async function main(): Promise<number> {
   const { values: flags, positionals } = parseArgs({
     allowPositionals: true,
     options: {
       server: { type: "string", multiple: true, default: [1, 2, 3, 4, 5].map((id) => `127.0.0.1:${4400 + id}`) },
-      "patience-s": { type: "string", default: "60" },
+      "timeout-s": { type: "string" },
+      "patience-s": { type: "string" }, // an alias
       "no-session": { type: "boolean", default: false },
       help: { type: "boolean", default: false },
     },
   });
-  const [what, key, value, ...more] = positionals;
-  if (flags.help) return (console.log(usage), 0);
-  const known = what === "get" ? value === undefined : ["put", "append"].includes(what!) && value !== undefined;
-  if (!known || key === undefined || more.length > 0) throw new TypeError("what is asked is not understood");
-  const cluster = new Cluster(flags.server, 1_000 * Number(flags["patience-s"]));
-  if (what === "get") {
+  if (flags.help) {
+    console.log(usage);
+    return 0;
+  }
+  const [command = "", key = "", value = ""] = positionals;
+  if (!["get", "put", "append"].includes(command)) throw new TypeError("the command must be get, put or append");
+  if (positionals.length !== (command === "get" ? 2 : 3)) throw new TypeError(`wrong number of arguments to ${command}`);
+  // Node has already replaced any invalid bytes, so sending the text would corrupt it.
+  if ((key + value).includes("\uFFFD")) throw new TypeError("the key and value must be valid UTF-8, without U+FFFD");
+  const timeoutS = Number(flags["timeout-s"] ?? flags["patience-s"] ?? 60);
+  if (!(timeoutS >= 0)) throw new TypeError("--timeout-s must be a number of seconds, 0 or more");
+  const cluster = new Cluster(flags.server.map(address), 1_000 * timeoutS);
+  if (command === "get") {
     const found = await cluster.get(key);
     process.stdout.write(found ?? "");
     return found === undefined ? 1 : 0;
   }
-  const [method, path] = what === "put" ? ["PUT", pathOf(key)] : ["POST", `${pathOf(key)}/append`];
-  const version = await cluster.change(method!, path!, value!, !flags["no-session"]);
+  const [method, path] = command === "put" ? ["PUT", pathOf(key)] : ["POST", `${pathOf(key)}/append`];
+  const version = await cluster.write(method, path, value, !flags["no-session"]);
   console.log("version", version.replaceAll('"', ""));
   return 0;
 }
@@ -141,9 +180,9 @@ async function main(): Promise<number> {
 try {
   process.exitCode = await main();
 } catch (error) {
-  const words = (error as Error).message;
-  if (error instanceof NotDone) console.error(`not done: ${words}`);
-  else if (error instanceof Unknown) console.error(`nobody knows whether it was done: ${words}`);
-  else console.error(`${words}\n${usage}`);
+  const { message } = error as Error;
+  if (error instanceof NotDone) console.error(`not done: ${message}`);
+  else if (error instanceof Unknown) console.error(`outcome unknown: ${message}`);
+  else console.error(`${message}\n${usage}`);
   process.exitCode = error instanceof NotDone ? 1 : error instanceof Unknown ? 3 : 2;
 }

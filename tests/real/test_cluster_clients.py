@@ -1,6 +1,7 @@
 """The clients in Python and TypeScript: with a cluster that loses nodes, and with one that lies in wait."""
 
 import json
+import socket
 import subprocess
 import sys
 import threading
@@ -68,7 +69,7 @@ class Doubts(RealTest):
                     answers = [BUSY, doubt]  # what was refused for sure is asked again
                     status, said, error, _ = self.ask(language, answers, "--no-session", "put", "a", "x")
                     self.assertEqual((status, said), (3, b""))
-                    self.assertIn("nobody knows whether it was done", error)
+                    self.assertIn("outcome unknown", error)
 
     def test_a_question_is_asked_until_it_is_answered(self):
         for language in LANGUAGES:
@@ -110,7 +111,66 @@ class Doubts(RealTest):
             with self.subTest(language=language):
                 for what in (("get", "a"), ("put", "a", "x")):
                     status, _, error = run(language, [nobody], "--patience-s", "0.2", *what)
-                    self.assertEqual((status, error), (1, "not done: no answer came\n"))
+                    self.assertEqual(status, 1)
+                    self.assertIn(f"not done: cannot connect to {nobody}", error)
+
+    def test_retries_are_reported_once_for_each_cause(self):
+        for language in LANGUAGES:
+            status, _, error, _ = self.ask(language, [BUSY, BUSY, (200, {}, b"x")], "get", "a")
+            self.assertEqual((status, error), (0, "retrying: no leader\n"))
+
+    def test_the_timeout_limits_retry_after_and_a_silent_server(self):
+        for language in LANGUAGES:
+            with Scripted([(503, {"Retry-After": "86400"}, b"null")] * 9) as server:
+                status, _, error = run(language, [server.address], "--timeout-s", 0.5, "get", "a")
+                server.shutdown()
+            self.assertEqual(status, 1)
+            self.assertIn("not done: ", error)
+            with socket.create_server(("127.0.0.1", 0)) as silent:
+                address = f"127.0.0.1:{silent.getsockname()[1]}"
+                status, _, error = run(language, [address], "--timeout-s", 0, "put", "a", "x")
+            self.assertEqual(status, 1)  # the write itself was never sent
+            self.assertIn(f"not done: no response from {address}", error)
+
+    def test_an_expired_session_is_replaced_once(self):
+        expired = refusal(410, "not_done", "expired")
+        for language in LANGUAGES:
+            self.assertEqual(self.ask(language, [OPENED, expired, OPENED, STORED], "put", "a", "x")[0], 0)
+            self.assertEqual(self.ask(language, [OPENED, expired] * 2, "put", "a", "x")[0], 1)
+
+    def test_another_kind_of_server_is_reported(self):
+        for language in LANGUAGES:
+            for answers, command, expected in (
+                ([(200, {}, NO_JSON)], ("put", "a", "x"), "returned no session"),
+                ([OPENED, (200, {}, b"")], ("put", "a", "x"), "returned no version"),
+                ([(404, {}, NO_JSON)], ("get", "a"), "status 404"),
+                ([(301, {"Location": "/"}, b"[]")], ("get", "a"), "status 301"),
+            ):
+                status, _, error, _ = self.ask(language, answers, *command)
+                self.assertNotEqual(status, 0)
+                self.assertIn(expected, error)
+
+    def test_bad_values_are_rejected_before_any_request(self):
+        for language in LANGUAGES:
+            for arguments, expected in (
+                (("--server", "http://127.0.0.1:4401", "get", "a"), "expected HOST:PORT"),
+                (("--server", "127.0.0.1:99999", "get", "a"), "expected HOST:PORT"),
+                (("--timeout-s", "nan", "get", "a"), "number of seconds"),
+                (("append", "..", "x"), "a key cannot be"),
+            ):
+                status, _, error, seen = self.ask(language, [], *arguments)
+                self.assertEqual((status != 0, seen), (True, []))
+                self.assertIn(expected, error)
+
+    def test_text_is_sent_unchanged_or_rejected(self):
+        for language in LANGUAGES:
+            seen = self.ask(language, [OPENED, STORED], "put", "鳥?", "طائر 🐦")[3]
+            self.assertEqual(seen[1][::2], ("PUT /kv/%E9%B3%A5%3F", "طائر 🐦".encode()))
+        latin1 = "caf\udce9"
+        self.assertEqual(self.ask("Python", [OPENED, STORED], "put", "a", latin1)[3][1][2], b"caf\xe9")
+        status, _, error, _ = self.ask("TypeScript", [], "put", "a", latin1)
+        self.assertEqual(status, 2)
+        self.assertIn("UTF-8", error)
 
     def test_wrong_flags_get_a_clear_error(self):
         for language in LANGUAGES:
@@ -146,8 +206,7 @@ class Clusters(ClusterTest):
     def test_what_is_appended_in_sessions_is_there_once_whatever_leader_dies(self):
         cluster = self.cluster(5)
         leader = cluster.wait_for_leader()
-        if leader.ask("POST", "/sessions")[0] == 400:
-            self.skipTest("this core opens no sessions")
+        self.assertIn(leader.ask("POST", "/sessions")[0], (201, 503, 504))  # 5xx: an election
         servers = [node.address for node in cluster.nodes()]
         results = []
         expected = [f"{language[0]}{number}." for language in LANGUAGES for number in range(8)]

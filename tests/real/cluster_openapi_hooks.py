@@ -48,7 +48,7 @@ def fitting(key: str) -> str:
 
 def let_headers_agree(headers):
     """No version that is not there, and no session that was not opened."""
-    for name in ("If-Match", "Raft-Session", "Raft-Sequence"):
+    for name in ("If-Match", "Raft-Session", "Raft-Sequence", "Raft-Cluster"):
         headers.pop(name, None)
 
 

@@ -68,7 +68,7 @@ class Disks(Mistakes):
     def test_there_is_nothing_to_go_on_with_in_an_empty_folder(self):
         status, said = self.run_to_end(NODE, "--data-dir", self.folder / "new", "--go-on-alone")
         self.assertEqual(status, 1, said)
-        self.assertIn("there is nothing in", said)
+        self.assertIn("no Raft log to recover in", said)
 
 
 class Clusters(Mistakes):
@@ -96,7 +96,7 @@ class Clusters(Mistakes):
         cluster.put_until_done(one, "a", "x")
         cluster.peers = all_peers
         two, _ = self.start_some(cluster, 2, 3)
-        two.wait_for_line("node 1 refuses this node: it is no member of the cluster. To take it in")
+        two.wait_for_line("node 1 refuses this node: it is no member of the cluster. To add it")
         one.wait_for_line("refused node 2: it is no member of the cluster")
         self.assertEqual(one.get("a"), b"x")
         self.assertEqual([member["id"] for member in one.cluster()["members"]], [1])
@@ -141,10 +141,11 @@ class Voters(Mistakes):
     def test_two_nodes_cannot_have_one_address(self):
         cluster = self.cluster(3)
         leader = cluster.wait_for_leader()
+        cluster.put_until_done(leader, "a", "1")  # a new leader rejects membership changes
         taken = {"id": 4, "role": "learner", "address": cluster.address(1)}
         status, _, answer = leader.ask("POST", "/cluster/members", taken)
         self.assertEqual(status, 400, answer)
-        self.assertIn("an address that no other has", json.loads(answer)["detail"])
+        self.assertIn("a unique address", json.loads(answer)["detail"])
         status, said = self.run_to_end(NODE, "--peers", "1=127.0.0.1:9,2=127.0.0.1:9")
         self.assertNotEqual(status, 0)
         self.assertIn("two nodes have the address 127.0.0.1:9", said)

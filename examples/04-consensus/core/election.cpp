@@ -51,11 +51,13 @@ void Raft::start_election(const core::Now& now, bool transfer, Decisions& out) {
 
 void Raft::on_request_vote(const core::Now& now, core::NodeId from, const RequestVote& request,
                            Decisions& out) {
-  if (is_disturbed_by(now, request)) return;
+  notify_if_not_member(from, out);
+  if (is_disturbed_by(now, from, request)) return;
   see_term(now, request.term, out);
   const bool is_current = request.term == current_term_;
   const bool is_free = voted_for_ == core::NodeId{} || voted_for_ == from;
   const bool granted = is_current && is_free && would_found_with(request.founders) &&
+                       covers_lost_entries(request.last_log_index, request.last_log_term) &&
                        log_.is_covered_by(request.last_log_index, request.last_log_term);
   if (granted && voted_for_ != from) {
     voted_for_ = from;

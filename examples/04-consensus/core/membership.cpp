@@ -127,7 +127,8 @@ void Membership::compact(Index index) {
 /// the entry may need it, for others may lack it (section 4.2.2, Figure 4.6). Which are committed a
 /// node that has restarted does not know, so any may be the last.
 bool Raft::may_stand() const {
-  return membership_.is_voter_from(commit_index_, config_.self) && !is_disowned();
+  return membership_.is_voter_from(commit_index_, config_.self) && !is_disowned() &&
+         !is_removed() && !is_rolled_back();
 }
 
 // ---- Changing it --------------------------------------------------------------------------------
@@ -184,6 +185,9 @@ void Raft::adopt_members(const core::Now& now, Decisions& out) {
     for (const core::Peer& peer : peers) {
       known.insert(peer.id);
       if (!progress_.contains(peer.id)) begin_progress(now, peer.id);
+    }
+    for (const auto& [node, progress] : progress_) {
+      if (!known.contains(node)) removed_at_[node] = now.mono;
     }
     std::erase_if(progress_, [&](const auto& entry) { return !known.contains(entry.first); });
   }

@@ -348,9 +348,35 @@ struct TimeoutNow {
   friend bool operator==(const TimeoutNow&, const TimeoutNow&) = default;
 };
 
-using Message =
-    std::variant<RequestVote, Voted, AppendEntries, Appended, Mismatch, Stale, RequestPreVote,
-                 PreVoted, Forward, Forwarded, InstallSnapshot, SnapshotReceived, TimeoutNow>;
+/// The sender is running, although its disk is slow or full: see health.cpp. It acknowledges
+/// nothing.
+struct Ping {
+  Term term;                // of the AppendEntries that it replies to; 0: none
+  std::uint64_t round = 0;  // likewise
+  bool disk_full = false;
+
+  friend bool operator==(const Ping&, const Ping&) = default;
+};
+
+/// As of this committed entry, the receiver is not a member: see removal.cpp.
+struct NotMember {
+  Term term;  // of the entry
+  Index index = 0;
+
+  friend bool operator==(const NotMember&, const NotMember&) = default;
+};
+
+/// The receiver has lost entries that it acknowledged, up to this one: see rollback.cpp.
+struct RolledBack {
+  Term term;  // of the entry
+  Index index = 0;
+
+  friend bool operator==(const RolledBack&, const RolledBack&) = default;
+};
+
+using Message = std::variant<RequestVote, Voted, AppendEntries, Appended, Mismatch, Stale,
+                             RequestPreVote, PreVoted, Forward, Forwarded, InstallSnapshot,
+                             SnapshotReceived, TimeoutNow, Ping, NotMember, RolledBack>;
 
 // ---- What stands on disk ------------------------------------------------------------------------
 

@@ -129,6 +129,22 @@ constexpr auto describe(wire::Type<TimeoutNow>) {
   return wire::record<23>("timeout_now", wire::field<1>("term", &TimeoutNow::term));
 }
 
+constexpr auto describe(wire::Type<Ping>) {
+  return wire::record<24>("ping", wire::field<1>("term", &Ping::term),
+                          wire::field<2>("round", &Ping::round),
+                          wire::field<3>("disk_full", &Ping::disk_full));
+}
+
+constexpr auto describe(wire::Type<NotMember>) {
+  return wire::record<25>("not_member", wire::field<1>("term", &NotMember::term),
+                          wire::field<2>("index", &NotMember::index));
+}
+
+constexpr auto describe(wire::Type<RolledBack>) {
+  return wire::record<26>("rolled_back", wire::field<1>("term", &RolledBack::term),
+                          wire::field<2>("index", &RolledBack::index));
+}
+
 // ---- Commands and results: 30 to 49 -------------------------------------------------------------
 
 constexpr auto describe(wire::Type<ClientRequest>) {

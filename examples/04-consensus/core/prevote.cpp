@@ -15,7 +15,7 @@ namespace raft {
 
 void Raft::stand_for_election(const core::Now& now, Decisions& out) {
   leader_ = core::NodeId{};
-  if (!may_stand()) return reset_election_timer(now);
+  if (!may_stand()) return skip_election(now, out);
   if (!config_.pre_vote) return start_election(now, false, out);
   become_follower(now, out);
   reset_election_timer(now);
@@ -31,8 +31,10 @@ void Raft::stand_for_election(const core::Now& now, Decisions& out) {
 /// Nothing is promised, so nothing is written down.
 void Raft::on_request_pre_vote(const core::Now& now, core::NodeId from,
                                const RequestPreVote& request, Decisions& out) {
+  notify_if_not_member(from, out);
   const bool granted = request.term > current_term_ && !hears_a_leader(now) &&
                        would_found_with(request.founders) &&
+                       covers_lost_entries(request.last_log_index, request.last_log_term) &&
                        log_.is_covered_by(request.last_log_index, request.last_log_term);
   say(from, PreVoted{current_term_, request.term, granted}, out);
 }
@@ -56,20 +58,26 @@ bool Raft::hears_a_leader(const core::Now& now) const {
 
 /// By a node that was removed, and was not told; it cannot win, and must not depose a leader whom
 /// this node hears (section 4.2.3).
-bool Raft::is_disturbed_by(const core::Now& now, const RequestVote& request) const {
+bool Raft::is_disturbed_by(const core::Now& now, core::NodeId from,
+                           const RequestVote& request) const {
   const bool is_asked_to_be_steady = config_.check_quorum || config_.lease_reads;
-  return is_asked_to_be_steady && !request.transfer && hears_a_leader(now);
+  const bool may_ignore = is_asked_to_be_steady || !is_member(members(), from);
+  return may_ignore && !request.transfer && hears_a_leader(now);
 }
 
 /// The time in which others may have found another leader.
+bool Raft::is_reachable(const core::Now& now, const Progress& progress) const {
+  return now.mono < progress.heard_at + 2 * election_timeout();
+}
+
 void Raft::check_quorum(const core::Now& now, Decisions& out) {
   if (!config_.check_quorum) return;
-  const core::Duration near = std::chrono::milliseconds(2 * config_.election_timeout_ms);
   std::set<core::NodeId> heard = {config_.self};
   for (const auto& [node, progress] : progress_) {
-    if (now.mono < progress.heard_at + near) heard.insert(node);
+    if (is_reachable(now, progress)) heard.insert(node);
   }
   if (is_quorum(heard)) return;
+  prompt_election(now, out);
   leader_ = core::NodeId{};
   become_follower(now, out);
 }

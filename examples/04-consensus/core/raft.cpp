@@ -21,6 +21,7 @@ Raft::Raft(const Config& config, std::uint64_t seed)
 
 void Raft::step(const core::Now& now, const Input& input, Ready& ready) noexcept {
   Decisions out{ready, {}, {}};
+  watch_disk(now, input);
   std::visit(core::Overloaded{
                  [&](const core::Start<Protocol>& start) { on_start(now, start, out); },
                  [&](const core::Receive<Protocol>& received) {
@@ -47,6 +48,9 @@ void Raft::on_start(const core::Now& now, const core::Start<Protocol>& start, De
   // An emptied disk counts from 1 again.
   const std::uint64_t disk = disk_.value_or(core::DiskId{}).value;
   incarnation_ = disk << 32 | start.incarnation;
+  // A restored backup repeats an incarnation, and the leader would drop its requests as duplicates.
+  last_forward_ =
+      static_cast<std::uint64_t>(std::max<std::int64_t>(now.wall.time_since_epoch().count(), 0));
   recover(start.recovered);
   if (config_.alone && is_founded()) go_on_alone(now, out);
   adopt_members(now, out);
@@ -99,6 +103,9 @@ void Raft::on_receive(const core::Now& now, core::NodeId from, const Message& me
           [&](const InstallSnapshot& piece) { on_install_snapshot(now, from, piece, out); },
           [&](const SnapshotReceived& got) { on_snapshot_received(now, from, got, out); },
           [&](const TimeoutNow& order) { on_timeout_now(now, order, out); },
+          [&](const Ping& ping) { on_ping(now, from, ping, out); },
+          [&](const NotMember& notice) { on_not_member(notice); },
+          [&](const RolledBack& notice) { on_rolled_back(notice); },
       },
       message);
 }
@@ -131,6 +138,7 @@ void Raft::on_timeout(const core::Now& now, Decisions& out) {
   if (role_ == Role::leader) {
     give_up_trial(now, out);
     if (now.mono >= heartbeat_deadline_) send_heartbeats(now, out);
+    check_disk(now, out);
     give_up_transfer(now, out);
     check_quorum(now, out);
   } else if (now.mono >= election_deadline_) {

@@ -13,7 +13,8 @@
 //   InstallSnapshot RPC (Figure 13)    snapshot.cpp: on_install_snapshot
 //
 // What is beyond the figure, each called at one named point: founding.cpp, prevote.cpp, reads.cpp,
-// requests.cpp, sessions.cpp, membership.cpp, trial.cpp, transfer.cpp.
+// requests.cpp, sessions.cpp, membership.cpp, trial.cpp, transfer.cpp, health.cpp, removal.cpp,
+// rollback.cpp.
 //
 // What a message claims about this node's disk must be on the disk before it leaves. So a message
 // waits for the last write (say), but for what claims nothing (say_at_once): a leader sends its
@@ -21,6 +22,7 @@
 // counts that as it counts the others: by a message, to itself, that waits for the disk.
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <deque>
 #include <map>
@@ -46,6 +48,9 @@ using Input = core::Input<Protocol>;
 using Ready = core::Ready<Protocol>;
 
 enum class Role : std::uint8_t { follower, candidate, leader };
+
+/// Approximately, in bytes.
+std::uint64_t size_of(const Entry& entry);
 
 class Raft {
  public:
@@ -84,6 +89,19 @@ class Raft {
   std::vector<core::NodeId> newcomers() const;
   /// Up to where that node's log is known to be this one's; 0 unless this one leads.
   Index match_index(core::NodeId node) const;
+  /// Whether this leader withholds entries from that node because the node's disk is full.
+  bool is_paused(core::NodeId node) const;
+  /// The target of a leadership transfer in progress; 0: none.
+  core::NodeId successor() const { return transfer_ ? transfer_->to : core::NodeId{}; }
+  /// Whether a member has notified this node of its removal.
+  bool is_removed() const;
+  /// Whether this node knows that it lacks entries it once acknowledged.
+  bool is_rolled_back() const;
+  bool contradicts_committed(const AppendEntries& request) const;
+  bool is_disk_full() const { return !room_; }
+  core::Duration election_timeout() const {
+    return std::chrono::milliseconds(config_.election_timeout_ms);
+  }
 
  private:
   /// A client of this node.
@@ -126,7 +144,7 @@ class Raft {
 
   /// The leadership is on its way to another node.
   struct Transfer {
-    std::optional<Caller> caller;  // none when it has gone
+    std::optional<Caller> caller;  // none when it has gone, or nobody asked
     core::NodeId to;
     core::Instant until;
     bool told = false;  // it may stand for election
@@ -146,11 +164,16 @@ class Raft {
   struct Progress {
     Index next_index = 0;
     Index match_index = 0;
-    bool probing = false;            // where the logs part is being found out
-    std::deque<Index> in_flight;     // the last entry of each message that is not answered
-    std::uint64_t round = 0;         // the last that it has answered
-    core::Instant heard_at;          // when it answered last
-    std::optional<Sending> sending;  // when it needs what is no longer in the log
+    bool probing = false;                // where the logs part is being found out
+    std::deque<Index> in_flight;         // the last entry of each message that is not answered
+    std::uint64_t round = 0;             // the last that it has answered
+    core::Instant heard_at;              // when it answered last
+    std::optional<Sending> sending;      // when it needs what is no longer in the log
+    std::uint64_t match_round = 0;       // the leader's round when match_index last advanced
+    std::uint64_t full_until_round = 0;  // its disk counts as full until it answers this round
+    bool paused = false;                 // it gets heartbeats only
+
+    bool is_full() const { return round < full_until_round; }
   };
 
   struct Letter {
@@ -199,7 +222,8 @@ class Raft {
                            Decisions& out);
   void on_pre_voted(const core::Now& now, core::NodeId from, const PreVoted& voted, Decisions& out);
   bool hears_a_leader(const core::Now& now) const;
-  bool is_disturbed_by(const core::Now& now, const RequestVote& request) const;
+  bool is_disturbed_by(const core::Now& now, core::NodeId from, const RequestVote& request) const;
+  bool is_reachable(const core::Now& now, const Progress& progress) const;
   void check_quorum(const core::Now& now, Decisions& out);
 
   // replication.cpp
@@ -209,7 +233,6 @@ class Raft {
                    Decisions& out);
   void on_mismatch(const core::Now& now, core::NodeId from, const Mismatch& mismatch,
                    Decisions& out);
-  bool contradicts_committed(const AppendEntries& request) const;
   Progress* progress_of(const core::Now& now, core::NodeId node, Term term);
   void follow(const core::Now& now, core::NodeId leader, Decisions& out);
   void append(const core::Now& now, Payload payload, Decisions& out);
@@ -281,6 +304,28 @@ class Raft {
   void give_up_transfer(const core::Now& now, Decisions& out);
   void end_transfer(const Result& result, Decisions& out);
 
+  // health.cpp
+  void watch_disk(const core::Now& now, const Input& input);
+  void report_disk(const core::Now& now, const AppendEntries& request, Decisions& out);
+  void on_ping(const core::Now& now, core::NodeId from, const Ping& ping, Decisions& out);
+  std::set<core::NodeId> healthy_nodes(const core::Now& now) const;
+  bool should_pause(const core::Now& now, const Progress& progress) const;
+  bool is_disk_stalled(const core::Now& now) const;
+  void check_disk(const core::Now& now, Decisions& out);
+  void prompt_election(const core::Now& now, Decisions& out);
+
+  // removal.cpp
+  void notify_if_not_member(core::NodeId node, Decisions& out);
+  void notify_removed(const core::Now& now, Decisions& out);
+  void on_not_member(const NotMember& notice);
+  void skip_election(const core::Now& now, Decisions& out);
+
+  // rollback.cpp
+  void detect_rollback(const core::Now& now, core::NodeId from, const Mismatch& mismatch,
+                       Decisions& out);
+  void on_rolled_back(const RolledBack& notice);
+  bool covers_lost_entries(Index last_index, Term last_term) const;
+
   // snapshot.cpp
   bool is_receiving() const;
   bool snapshot_is_due() const;
@@ -346,6 +391,8 @@ class Raft {
   core::Instant heard_at_;  // when the leader was heard last
   /// From which disks nodes have spoken that the members name without one.
   std::map<core::NodeId, core::DiskId> disks_;
+  std::optional<NotMember> removal_;  // the latest notice
+  RolledBack rollback_;               // likewise; index 0: none
 
   // On candidates, and on followers that would be.
   std::set<core::NodeId> votes_;
@@ -365,6 +412,7 @@ class Raft {
   bool lease_lost_ = false;  // for the rest of the term
   std::optional<Transfer> transfer_;
   std::optional<Trial> trial_;
+  std::map<core::NodeId, core::Instant> removed_at_;  // nodes to notify of their removal
 
   // Whoever waits for an answer.
   std::map<std::pair<Index, Term>, Proposal> proposals_;  // outlive the leadership
@@ -374,6 +422,7 @@ class Raft {
 
   // The disk.
   bool room_ = true;
+  core::Instant synced_at_;  // when the log last finished a write, or had none pending
   core::Journal<Protocol, Letter> journal_;
   std::map<Index, core::WriteSeq> written_at_;  // which write holds the entries from there on
 

@@ -38,6 +38,17 @@ void add(core::Digest& digest, const Receiving& receiving) {
   add(digest, receiving.sessions);
 }
 
+/// A template, because Raft::Progress is private.
+void add_progress(core::Digest& digest, const auto& progress) {
+  digest.add(progress.next_index).add(progress.match_index).add(progress.round);
+  digest.add(std::uint64_t{progress.probing}).add(progress.heard_at);
+  digest.add(progress.match_round)
+      .add(progress.full_until_round)
+      .add(std::uint64_t{progress.paused});
+  for (const Index last : progress.in_flight) digest.add(last);
+  if (progress.sending) add(digest, *progress.sending);
+}
+
 }  // namespace
 
 std::uint64_t Raft::digest() const {
@@ -65,16 +76,15 @@ std::uint64_t Raft::digest() const {
   for (const core::NodeId vote : pre_votes_) digest.add(vote);
   digest.add(disk_.value_or(core::DiskId{}));
   for (const auto& [node, disk] : disks_) digest.add(node).add(disk);
-  for (const auto& [node, progress] : progress_) {
-    digest.add(node).add(progress.next_index).add(progress.match_index).add(progress.round);
-    digest.add(std::uint64_t{progress.probing}).add(progress.heard_at);
-    for (const Index last : progress.in_flight) digest.add(last);
-    if (progress.sending) add(digest, *progress.sending);
-  }
+  for (const auto& [node, progress] : progress_) add_progress(digest.add(node), progress);
   for (const auto& [node, seen] : seen_) {
     digest.add(node);
     for (const ForwardId& id : seen) add(digest, id);
   }
+  for (const auto& [node, since] : removed_at_) digest.add(node).add(since);
+  if (removal_) digest.add(removal_->term).add(removal_->index);
+  digest.add(rollback_.term).add(rollback_.index);
+  if (journal_.last_persisted() < journal_.last_write()) digest.add(synced_at_);
   digest.add(term_start_).add(round_);
   digest.add(lease_round_).add(lease_asked_at_).add(lease_until_).add(std::uint64_t{lease_lost_});
   if (transfer_) {

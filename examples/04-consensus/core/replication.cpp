@@ -8,13 +8,13 @@
 
 namespace raft {
 
-namespace {
-
 std::uint64_t size_of(const Entry& entry) {
   constexpr std::uint64_t about = 32;  // what surrounds it
   const Change* change = std::get_if<Change>(&entry.payload);
   return about + (change == nullptr ? 0 : size_of(change->operation));
 }
+
+namespace {
 
 bool is_about_members(const Entry& entry) { return std::holds_alternative<Members>(entry.payload); }
 
@@ -28,6 +28,7 @@ void Raft::on_append_entries(const core::Now& now, core::NodeId from, const Appe
   if (request.term < current_term_) return say(from, Stale{current_term_}, out);
   if (role_ == Role::leader || contradicts_committed(request)) return;
   follow(now, from, out);
+  report_disk(now, request, out);
   if (!log_.has(request.prev_log_index, request.prev_log_term)) {
     const Index hint = log_.last_not_above(request.prev_log_index, request.prev_log_term);
     const Term hint_term = log_.term_at(hint);
@@ -110,6 +111,7 @@ void Raft::append(const core::Now& now, Payload payload, Decisions& out) {
 void Raft::send_heartbeats(const core::Now& now, Decisions& out) {
   heartbeat_deadline_ = now.mono + std::chrono::milliseconds(config_.heartbeat_ms);
   repeat_lost_pieces(out);
+  notify_removed(now, out);
   complete_founding(now, out);
   begin_round(now, out);
 }
@@ -131,7 +133,8 @@ void Raft::begin_progress(const core::Now& now, core::NodeId node) {
 void Raft::send_entries(core::NodeId to, Decisions& out) {
   Progress& progress = progress_.at(to);
   if (progress.next_index <= log_.base_index()) return send_snapshot(to, out);
-  while (!progress.probing && progress.in_flight.size() < config_.max_in_flight) {
+  while (!progress.probing && !progress.paused &&
+         progress.in_flight.size() < config_.max_in_flight) {
     const std::span<const Entry> entries = next_batch(progress.next_index);
     if (entries.empty()) return;
     send(to, progress.next_index - 1, entries, out);
@@ -181,10 +184,12 @@ void Raft::on_appended(const core::Now& now, core::NodeId from, const Appended& 
   Progress* progress = progress_of(now, from, appended.term);
   if (progress == nullptr) return;
   if (appended.match_index > log_.last_index() || appended.round > round_) return;
+  if (appended.match_index > progress->match_index) progress->match_round = round_;
   progress->round = std::max(progress->round, appended.round);
   progress->match_index = std::max(progress->match_index, appended.match_index);
   progress->next_index = std::max(progress->next_index, progress->match_index + 1);
   progress->probing = false;
+  progress->paused = should_pause(now, *progress);
   std::deque<Index>& in_flight = progress->in_flight;
   while (!in_flight.empty() && in_flight.front() <= progress->match_index) in_flight.pop_front();
   std::optional<Sending>& sending = progress->sending;
@@ -205,6 +210,7 @@ void Raft::on_mismatch(const core::Now& now, core::NodeId from, const Mismatch& 
   see_term(now, mismatch.term, out);
   Progress* progress = progress_of(now, from, mismatch.term);
   if (progress == nullptr || mismatch.round > round_) return;
+  detect_rollback(now, from, mismatch, out);
   progress->round = std::max(progress->round, mismatch.round);
   serve_reads(now, out);
   // An answer to a message of long ago tells nothing new.

@@ -99,11 +99,19 @@ void Raft::save_next_piece(Decisions& out) {
   journal_.write_bulk(core::WriteKind::chunk, std::move(records), out.ready);
 }
 
-/// A few entries stay for followers that are a little behind.
+/// A few entries stay for followers that are a little behind. Their size is limited as well as
+/// their number, because they stay in memory.
 void Raft::drop_saved_entries() {
   const Index saved = saving_->snapshot.last_included_index;
   saving_.reset();
-  if (saved > config_.keep_entries) compact_log(saved - config_.keep_entries);
+  constexpr std::uint64_t max_kept_bytes = 64 << 20;
+  Index base = saved;
+  std::uint64_t bytes = 0;
+  while (base > log_.base_index() && saved - base < config_.keep_entries &&
+         bytes < max_kept_bytes) {
+    bytes += size_of(log_.at(base--));
+  }
+  compact_log(base);
 }
 
 void Raft::on_bulk_persisted(const core::Now& now, core::WriteSeq seq, Decisions& out) {
@@ -138,7 +146,7 @@ void Raft::compact_log(Index index) {
 /// from it.
 void Raft::send_snapshot(core::NodeId to, Decisions& out) {
   Progress& progress = progress_.at(to);
-  if (progress.sending) return;
+  if (progress.sending || progress.paused) return;
   std::optional<Snapshot> snapshot;
   for (const auto& [node, other] : progress_) {
     const bool is_usable =

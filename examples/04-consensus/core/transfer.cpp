@@ -30,7 +30,7 @@ void Raft::hand_over(Decisions& out) {
 
 void Raft::on_timeout_now(const core::Now& now, const TimeoutNow& order, Decisions& out) {
   const bool is_due = order.term == current_term_ && role_ == Role::follower;
-  if (is_due && is_voter(members(), config_.self) && !is_disowned()) {
+  if (is_due && is_voter(members(), config_.self) && !is_disowned() && !is_rolled_back()) {
     start_election(now, true, out);
   }
 }

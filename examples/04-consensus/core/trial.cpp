@@ -43,6 +43,10 @@ void Raft::see_newcomers(const core::Now& now, Decisions& out) {
     trial_->round_began = now.mono;
     return;
   }
+  if (transfer_) {  // no entry may be appended now
+    answer(trial_->caller, Refused{Refusal::no_leader}, out);
+    return end_trial(now, out);
+  }
   const Trial passed = *std::exchange(trial_, {});
   const auto next = changed(members(), passed.change.changes, config_.max_members);
   propose(now, passed.caller, with_disks(*next), out);

@@ -1,6 +1,6 @@
 lab_library(raft_story SOURCES story.cpp LINKS raft_core)
 add_library(raft_http STATIC http.cpp http_answers.cpp http_requests.cpp http_client.cpp page.cpp
-            flags.cpp alone.cpp)
+            flags.cpp alone.cpp readiness.cpp)
 target_compile_options(raft_http PRIVATE ${LAB_WARNINGS})
 target_link_libraries(raft_http PUBLIC raft_core raft_story api page)
 lab_embed(raft_http openapi.yaml openapi.hpp raft::openapi_yaml)

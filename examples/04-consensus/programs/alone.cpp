@@ -13,7 +13,7 @@ namespace raft {
 
 /// The core makes one step, its start, and what it writes in it is all.
 std::expected<void, std::string> go_on_alone(Config config, const net::NodeOptions& options) {
-  if (options.data_dir.empty()) return std::unexpected("this needs --data-dir");
+  if (options.data_dir.empty()) return std::unexpected("--go-on-alone requires --data-dir");
   auto folder = net::open_folder(options);
   if (!folder) return std::unexpected(std::move(folder).error());
   auto recovered = disk::from_raw<Protocol>(folder->recovered);
@@ -25,7 +25,7 @@ std::expected<void, std::string> go_on_alone(Config config, const net::NodeOptio
             ready);
   std::vector<disk::RawWrite> writes;
   for (const auto& write : ready.writes) writes.push_back(disk::to_raw(write));
-  if (writes.empty()) return std::unexpected("there is nothing in " + options.data_dir);
+  if (writes.empty()) return std::unexpected("no Raft log to recover in " + options.data_dir);
   auto written = folder->store->append(writes);
   if (written) written = folder->store->sync();
   if (!written) return std::unexpected(written.error().what);

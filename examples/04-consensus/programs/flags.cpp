@@ -17,7 +17,7 @@ std::expected<std::uint16_t, std::string> port_from(std::uint32_t first, core::N
                                                     std::string_view flag) {
   const std::uint32_t most = std::numeric_limits<std::uint16_t>::max();
   if (id.value <= most - first) return static_cast<std::uint16_t>(first + id.value);
-  return std::unexpected("an id so large needs " + std::string(flag));
+  return std::unexpected("this --id is too large for a default port: set " + std::string(flag));
 }
 
 }  // namespace
@@ -31,13 +31,14 @@ std::expected<void, std::string> agree(const std::vector<core::Peer>& peers, Def
   }
   const auto self = std::ranges::find(peers, options.node, &core::Peer::id);
   if (!peers.empty() && self == peers.end()) {
-    return std::unexpected("--peers does not name node " + std::to_string(options.node.value) +
-                           " itself; for a node that is to join later, leave --peers out");
+    return std::unexpected("--peers does not include this node (--id " +
+                           std::to_string(options.node.value) +
+                           "): add it, or omit --peers to join an existing cluster");
   }
   if (config.heartbeat_ms >= config.election_timeout_ms) {
     return std::unexpected(
-        "--heartbeat-ms must be less than --election-timeout-ms: a leader must "
-        "be heard in time");
+        "--heartbeat-ms must be less than --election-timeout-ms, or followers time out between "
+        "heartbeats");
   }
   if (defaults.port) {
     const auto port = port_from(first_port, options.node, "--port");

@@ -65,7 +65,7 @@ Asking ask_delete(const ToldRaft&, const Places& places, const HttpRequest& requ
   auto change = change_in(places, request);
   if (!change) return bad_request(change.error());
   if (change->expected == kv::Version{0}) {
-    return bad_request("To delete a key that is not there does nothing.");
+    return bad_request("DELETE does not support If-None-Match. Nothing was changed.");
   }
   return ClientRequest{kv::Delete{std::move(change->key), change->expected}, change->once};
 }
@@ -127,6 +127,16 @@ Asking show_part(const ToldRaft&, const Places& places, const HttpRequest&) {
   return std::unexpected(page::part(places[0]));
 }
 
+/// Session numbers repeat in a cluster that was reset or restored. A write in an old session could
+/// pass for another client's retry, and be acknowledged without being applied.
+std::optional<net::HttpResponse> check_cluster(const Raft& core, const HttpRequest& request) {
+  const auto expected = api::number_header_in(request, "Raft-Cluster");
+  if (!expected) return bad_request(expected.error()).error();
+  const std::optional<core::ClusterId> own = core.members().cluster;
+  if (!*expected || (own && own->value == **expected)) return {};
+  return response_to(core, {}, Refused{own ? Refusal::session_expired : Refusal::no_leader});
+}
+
 /// The header that names the leader.
 net::HttpResponse with_leader(const Raft& core, net::HttpResponse response) {
   if (core.leader() == core::NodeId{}) return response;
@@ -164,6 +174,10 @@ Asking Api::command(const ToldRaft& core, const HttpRequest& request) const {
     return found->handler(core, found->parameters, request);
   };
   auto asked = ask();
+  if (asked && std::holds_alternative<ClientRequest>(*asked)) {
+    if (auto rejection = check_cluster(core, request))
+      asked = std::unexpected(std::move(*rejection));
+  }
   if (!asked) return std::unexpected(with_leader(core, std::move(asked).error()));
   return asked;
 }

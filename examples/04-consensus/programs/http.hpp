@@ -19,6 +19,7 @@
 // A PUT or DELETE with If-Match: "version" is carried out only if the key has that version, a PUT
 // with If-None-Match: * only if it is not there; otherwise 412. A change with the headers
 // Raft-Session and Raft-Sequence is carried out once, however often it is sent.
+// Raft-Cluster, which comes with a new session, ties the session to the cluster that opened it.
 //
 // The header Raft-Leader names the leader, if the node that answers knows one. An error is
 // application/problem+json with two members more: "reason", and "outcome", which is "not_done" or
@@ -27,7 +28,9 @@
 #pragma once
 
 #include <expected>
+#include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "net/http.hpp"
@@ -55,6 +58,9 @@ class Api {
   Asking command(const ToldRaft& core, const net::HttpRequest& request) const;
   Asked asked(const Command& command) const;
   net::HttpResponse response(const Raft& core, const Asked& asked, const Result& result) const;
+
+  /// The reason and its explanation; none if the node can serve requests.
+  std::optional<std::pair<std::string, std::string>> not_ready(const ToldRaft& core) const;
 
   /// What GET /cluster tells, and a little more.
   std::string state(const Raft& core) const;

@@ -29,6 +29,15 @@ net::HttpResponse bytes(const kv::Found& found) {
   return with_version(std::move(response), found.version);
 }
 
+net::HttpResponse new_session(const Raft& core, Session session) {
+  net::HttpResponse response =
+      net::json_response(201, net::ObjectText().number("session", session.value).take() + "\n");
+  if (const auto cluster = core.members().cluster) {
+    response.headers.push_back({"Raft-Cluster", std::to_string(cluster->value)});
+  }
+  return response;
+}
+
 // ---- Answers of the state machine ---------------------------------------------------------------
 
 net::HttpResponse missing(const Asked& asked) {
@@ -40,8 +49,8 @@ net::HttpResponse conflict(const kv::Conflict& found) {
   if (found.version == 0) {
     return not_done(412, reason::conflict, "There is no such key. Nothing was changed.");
   }
-  const std::string detail = "The key has the version " + etag(found.version) +
-                             ", not the one that was expected. Nothing was changed.";
+  const std::string detail = "The key is at version " + etag(found.version) +
+                             ", so the precondition failed. Nothing was changed.";
   return with_version(not_done(412, reason::conflict, detail), found.version);
 }
 
@@ -53,9 +62,9 @@ net::HttpResponse answer_of_machine(const Asked& asked, const Answer& answer) {
           [&](const kv::Missing&) { return missing(asked); },
           [](const kv::Conflict& found) { return conflict(found); },
           [](const kv::TooLarge&) {
-            return not_done(413, reason::too_large,
-                            "The value would be larger than a value may be, or all of them "
-                            "together. Nothing was changed.");
+            return not_done(
+                413, reason::too_large,
+                "The value or the whole store would exceed its size limit. Nothing was changed.");
           },
       },
       answer);
@@ -81,18 +90,20 @@ Words words_of_invalid(const Raft& core, const Asked& asked) {
   switch (asked.kind) {
     case Asked::Kind::change:
     case Asked::Kind::question:
-      return {400, "The store does not take this: a key or a value is too long, or empty."};
+      return {400, "The key is empty, or the key or value is too long. Nothing was changed."};
     case Asked::Kind::session:
-      return {400, "This cluster opens no sessions."};
+      return {400, "This cluster does not support sessions."};
     case Asked::Kind::members:
       return {400,
-              "These changes cannot be: a cluster has at least one voter and a limited number of "
-              "members, each named once and with an address that no other has."};
+              "Invalid membership: a cluster needs at least one voter and at most 15 members, each "
+              "with a unique ID and a unique address. Nothing was changed."};
     case Asked::Kind::removal:
-      return {400, "This member cannot be removed: a cluster has at least one voter."};
+      return {
+          400,
+          "Cannot remove this member: a cluster needs at least one voter. Nothing was changed."};
     case Asked::Kind::transfer:
       if (!is_member(core, asked.node)) return {404, "The cluster has no such member."};
-      return {400, "Only a voter can lead."};
+      return {400, "Only a voter can become leader. Nothing was changed."};
   }
   return {500, ""};
 }
@@ -100,33 +111,42 @@ Words words_of_invalid(const Raft& core, const Asked& asked) {
 Words words_of(const Raft& core, const Asked& asked, Refusal why) {
   switch (why) {
     case Refusal::no_leader:
-      return {503, "No leader is known, or it was deposed; ask again a little later."};
+      if (core.is_removed()) {
+        return {503,
+                "This node was removed from the cluster. Nothing was changed; use another node."};
+      }
+      return {503, "No leader is available. Nothing was changed; retry shortly."};
     case Refusal::not_carried_out:
-      return {503, "A new leader put another change in this one's place; ask again."};
+      return {503,
+              "The leader changed before this write was committed. Nothing was changed; retry."};
     case Refusal::too_busy:
-      return {429, "Too many requests wait; ask again a little later."};
+      return {429, "Too many requests are pending. Nothing was changed; retry shortly."};
     case Refusal::invalid:
       return words_of_invalid(core, asked);
     case Refusal::no_room:
-      return {507, "The leader's disk is full; questions are still answered."};
+      return {507,
+              "The leader's disk is full. Nothing was changed. Reads still work; free some space "
+              "and retry."};
     case Refusal::session_expired:
       return {410,
-              "This session was closed for want of room, or never opened. If this change was sent "
-              "before, whether it was made then is not known any more."};
+              "This session has expired, or was not opened on this cluster; open a new one. This "
+              "request changed nothing, but the outcome of earlier attempts is unknown."};
     case Refusal::sequence_is_old:
       return {409,
-              "The session has gone on to a later change. If this one was sent before, what came "
-              "of it is not known any more."};
+              "The session has already used a higher sequence number. This request changed "
+              "nothing, but the outcome of earlier attempts is unknown."};
     case Refusal::members_change:
       return {409,
-              "The members are changing already, or the leader is new: one change at a time; ask "
-              "again later."};
+              "Another membership change is in progress, or the leader was just elected. Nothing "
+              "was changed; retry shortly."};
     case Refusal::transfer_failed:
-      return {503, "The other node did not come to lead; the leader is the same."};
+      return {503,
+              "The leadership transfer failed, and the leader is unchanged. Check the target's "
+              "/ready."};
     case Refusal::not_caught_up:
       return {409,
-              "The new voter did not get the whole log in time, so the members are as they were. "
-              "Does a node run at that address? One that needs long may be a learner first."};
+              "The new voter did not catch up in time. Nothing was changed. Check that it is "
+              "running at that address; if the log is large, add it as a learner first."};
   }
   return {500, ""};
 }
@@ -181,10 +201,7 @@ net::HttpResponse response_to(const Raft& core, const Asked& asked, const Result
           [&](const Executed& executed) { return answer_of_machine(asked, executed.answer); },
           [&](const Refused& no) { return refused(core, asked, no.reason); },
           [](const Unknown&) { return api::unknown(); },
-          [](const SessionOpened& opened) {
-            return net::json_response(
-                201, net::ObjectText().number("session", opened.session.value).take() + "\n");
-          },
+          [&](const SessionOpened& opened) { return new_session(core, opened.session); },
           [](const Done&) { return no_content(); },
       },
       result);

@@ -52,9 +52,9 @@ constexpr auto describe(wire::Type<TransferBody>) {
 }
 
 Read<MemberChange> change_of(const MemberBody& body) {
-  if (body.id.value == 0) return std::unexpected("A member's id is a number from 1 on.");
+  if (body.id.value == 0) return std::unexpected("A member's id must be 1 or greater.");
   if (body.role == MemberRole::none) {
-    if (body.address) return std::unexpected("Who is to leave the cluster needs no address.");
+    if (body.address) return std::unexpected("Omit \"address\" when the role is \"none\".");
     return MemberChange{{body.id, ""}, body.role};
   }
   if (!body.address || !net::parse_address(*body.address)) {
@@ -72,18 +72,18 @@ Read<std::optional<kv::Version>> expected_in(const net::HttpRequest& request) {
   if (!match) return std::unexpected(match.error());
   if (!none_match) return std::unexpected(none_match.error());
   if (*match && *none_match) {
-    return std::unexpected("If-Match and If-None-Match exclude each other.");
+    return std::unexpected("If-Match and If-None-Match cannot be combined.");
   }
   if (*none_match) {
     if (**none_match == "*") return kv::Version{0};
-    return std::unexpected("If-None-Match must be *: only if there is no such key.");
+    return std::unexpected("If-None-Match must be * (write only if the key does not exist).");
   }
   if (!*match) return std::nullopt;
   const std::string_view text = **match;
   const bool quoted = text.size() > 2 && text.starts_with('"') && text.ends_with('"');
   const auto version = quoted ? net::parse_number(text.substr(1, text.size() - 2)) : std::nullopt;
   if (!version || *version == 0) {
-    return std::unexpected("If-Match must be one version as ETag tells it, such as \"17\".");
+    return std::unexpected("If-Match must be one version from an ETag header, such as \"17\".");
   }
   return version;
 }
@@ -92,7 +92,7 @@ Read<void> no_condition_in(const net::HttpRequest& request) {
   for (const std::string name : {"If-Match", "If-None-Match"}) {
     const auto header = api::header_in(request, name);
     if (!header) return std::unexpected(header.error());
-    if (header->has_value()) return std::unexpected("This request takes no " + name + ".");
+    if (header->has_value()) return std::unexpected("This request does not support " + name + ".");
   }
   return {};
 }
@@ -103,7 +103,7 @@ Read<std::optional<Once>> once_in(const net::HttpRequest& request) {
   if (!session) return std::unexpected(session.error());
   if (!sequence) return std::unexpected(sequence.error());
   if (session->has_value() != sequence->has_value()) {
-    return std::unexpected("Raft-Session and Raft-Sequence go together: both or neither.");
+    return std::unexpected("Raft-Session and Raft-Sequence must be sent together.");
   }
   if (!*session) return std::nullopt;
   return Once{Session{**session}, **sequence};
@@ -118,7 +118,7 @@ Read<ChangeMembers> member_changes_in(const net::HttpRequest& request) {
   }
   const std::uint32_t most = Config{}.max_members;
   if (changes->changes.empty() || changes->changes.size() > most) {
-    return std::unexpected("1 to " + std::to_string(most) + " changes at once");
+    return std::unexpected("A request must contain 1 to " + std::to_string(most) + " changes.");
   }
   ChangeMembers command;
   for (const MemberBody& body : changes->changes) {
@@ -132,7 +132,7 @@ Read<ChangeMembers> member_changes_in(const net::HttpRequest& request) {
 Read<TransferLeadership> transfer_in(const net::HttpRequest& request) {
   const auto body = api::body_in<TransferBody>(request);
   if (!body) return std::unexpected(body.error());
-  if (body->to.value == 0) return std::unexpected("A member's id is a number from 1 on.");
+  if (body->to.value == 0) return std::unexpected("A member's id must be 1 or greater.");
   return TransferLeadership{body->to};
 }
 

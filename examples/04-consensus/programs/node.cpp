@@ -9,48 +9,52 @@
 namespace {
 
 constexpr const char* how_to_take_in =
-    ". To take it in, ask any node that answers: curl -X DELETE "
-    "http://HOST:PORT/cluster/members/ID "
-    "if a member had that number, then curl http://HOST:PORT/cluster/members -d "
+    ". To add it, run these against any working member: curl -X DELETE "
+    "http://HOST:PORT/cluster/members/ID (if that ID is already a member), then curl "
+    "http://HOST:PORT/cluster/members -d "
     "'{\"id\":ID,\"role\":\"voter\",\"address\":\"HOST:PEERPORT\"}'";
 
 void add_raft_flags(flags::Flags& flags, raft::Config& config) {
   flags.add("--election-timeout-ms", config.election_timeout_ms, {10, 60'000},
-            "A follower that hears no leader for so long stands for election; up to as long "
-            "again by chance");
-  flags.add("--heartbeat-ms", config.heartbeat_ms, {1, 30'000}, "How often a leader is heard");
+            "How long a follower waits for a heartbeat before starting an election (randomized "
+            "between 1x and 2x this value)");
+  flags.add("--heartbeat-ms", config.heartbeat_ms, {1, 30'000},
+            "Interval between the leader's heartbeats");
   flags.add("--request-timeout-ms", config.request_timeout_ms, {10, 600'000},
-            "How long a client waits before it is told that nobody knows");
+            "Deadline for a request; a write that exceeds it gets 504 (outcome unknown)");
   flags.add("--max-waiting", config.max_waiting, {1, 1'000'000},
-            "Requests that wait for an answer; beyond: 429");
+            "Maximum number of pending requests; further ones get 429");
   flags.add("--max-entries", config.max_entries, {1, 100'000},
-            "Entries in one message to a follower");
+            "Maximum number of entries in one AppendEntries message");
   flags.add("--max-message-bytes", config.max_message_bytes, {1, 8 << 20},
-            "The same in bytes; one entry is always sent");
+            "Maximum size of those entries; at least one is always sent");
   flags.add("--max-in-flight", config.max_in_flight, {1, 1'000},
-            "Messages with entries on their way to each follower");
+            "Maximum number of unacknowledged AppendEntries messages per follower");
   flags.add("--max-sessions", config.max_sessions, {1, 1'000'000},
-            "Sessions of clients; beyond, the one that was not used for longest is closed. The "
-            "same on all nodes");
-  flags.add("--snapshot-bytes", config.snapshot_bytes, {1 << 10, 1 << 30},
-            "A snapshot is cut when the log has grown by so much");
+            "Maximum number of client sessions; the least recently used one is evicted. Must be "
+            "the same on all nodes");
+  flags.add(
+      "--snapshot-bytes", config.snapshot_bytes, {1 << 10, 1 << 30},
+      "Take a snapshot when the log has grown by this much plus the size of the last snapshot");
   flags.add("--keep-entries", config.keep_entries, {0, 10'000'000},
-            "Entries that stay behind a snapshot, for followers that are slow");
+            "Entries to keep for slow followers after a snapshot (at most 64 MiB)");
   flags.turn("--no-pre-vote", config.pre_vote, false,
-             "Stand for election without asking first whether it can be won. A removed node that "
-             "still runs then cannot join again: it deposes each leader that tries");
+             "Start elections without a pre-vote. A node that returns from a partition then forces "
+             "an election");
   flags.turn("--no-check-quorum", config.check_quorum, false,
-             "Go on as the leader also when no majority answers");
+             "Remain leader even when no majority responds. A leader that can send but not receive "
+             "then blocks all writes");
   flags.turn("--lease-reads", config.lease_reads, true,
-             "Answer questions without asking a majority while the leadership is sure by the "
-             "clocks: faster, and wrong if a clock is");
+             "Serve reads under a leader lease, without contacting a majority. Faster, but clock "
+             "drift or a pause can cause stale reads");
 }
 
 }  // namespace
 
 int main(int argc, char** argv) {
   flags::Flags flags(
-      "A node of a Raft cluster: a key-value store that outlives the loss of a minority");
+      "A node of a Raft cluster: a key-value store that survives the loss of a minority of its "
+      "nodes");
   net::NodeOptions options;
   options.system = "consensus";
   options.peers.emplace();
@@ -60,14 +64,14 @@ int main(int argc, char** argv) {
   flags.default_is("--port", "4400 + id");
   flags.default_is("--peer-port", "as in --peers, or 4410 + id");
   flags.add("--peers", peers,
-            "The nodes that found the cluster, the same for all, as ID=HOST:PORT with commas "
-            "between: 1=127.0.0.1:4411,2=127.0.0.1:4412,... It is founded once all of them run; "
-            "from then on this says only where to look for them. Without it, this node waits until "
-            "a cluster takes it in");
+            "The initial members as comma-separated ID=HOST:PORT, the same on every node: "
+            "1=127.0.0.1:4411,2=127.0.0.1:4412,... The cluster bootstraps once all of them are "
+            "running; after that, this only supplies addresses. Omit it on a node that will join "
+            "an existing cluster");
   bool alone = false;
   flags.turn("--go-on-alone", alone, true,
-             "Do not run, but make what is in the data folder a cluster of this node alone: for "
-             "when the disks of a majority are lost");
+             "Turn --data-dir into a new single-node cluster, then exit. Use this to restore a "
+             "backup, or after losing a majority of the disks");
   add_raft_flags(flags, config);
   flags.check([&] {
     const auto named = raft::peers_in(peers);
@@ -82,7 +86,8 @@ int main(int argc, char** argv) {
   net::start_log();
   if (alone) {
     const auto done = raft::go_on_alone(config, options);
-    if (done) net::log_info("this node is a cluster by itself now: start it without --go-on-alone");
+    if (done)
+      net::log_info("this node is now a single-node cluster: start it without --go-on-alone");
     return net::exit_code(done);
   }
   options.how_to_take_in = how_to_take_in;

@@ -15,8 +15,9 @@ info:
     arrive whole), 413 (a body above 1 MiB), 417, 431, 501, 505, and 503 (too many connections, or
     the node is stopping). After those below 500 nothing was done; take the others for unknown.
 
-    HEAD is taken wherever GET is. Integers have no exponent. Of the headers that stand here for other
-    requests, a DELETE refuses If-None-Match, and append that and If-Match; all else is ignored.
+    HEAD is taken wherever GET is. Integers have no exponent. A write is rejected with 400 if it has
+    one of these headers and its operation does not list it: If-Match, If-None-Match,
+    If-Unmodified-Since, If, Content-Range, Range, Idempotency-Key.
 servers: [{url: /}]
 
 paths:
@@ -52,6 +53,7 @@ paths:
         - $ref: "#/components/parameters/IfNoneMatch"
         - $ref: "#/components/parameters/Session"
         - $ref: "#/components/parameters/Sequence"
+        - $ref: "#/components/parameters/Cluster"
       requestBody: {$ref: "#/components/requestBodies/Value"}
       responses:
         "204": {$ref: "#/components/responses/Stored"}
@@ -72,6 +74,7 @@ paths:
         - $ref: "#/components/parameters/IfMatch"
         - $ref: "#/components/parameters/Session"
         - $ref: "#/components/parameters/Sequence"
+        - $ref: "#/components/parameters/Cluster"
       responses:
         "204": {description: There is no such key now.}
         "400": {$ref: "#/components/responses/BadRequest"}
@@ -92,6 +95,7 @@ paths:
       parameters:
         - $ref: "#/components/parameters/Session"
         - $ref: "#/components/parameters/Sequence"
+        - $ref: "#/components/parameters/Cluster"
       requestBody: {$ref: "#/components/requestBodies/Value"}
       responses:
         "204": {$ref: "#/components/responses/Stored"}
@@ -118,6 +122,10 @@ paths:
       responses:
         "201":
           description: It is open.
+          headers:
+            Raft-Cluster:
+              description: The cluster's ID. Send it with every write in this session.
+              schema: {type: string, pattern: "^[0-9]+$"}
           content:
             application/json:
               schema:
@@ -274,7 +282,7 @@ paths:
       summary: Is the node well?
       responses:
         "200":
-          description: It is. Whether it knows a leader, /cluster tells.
+          description: It is. See /ready for whether it can serve requests.
           content:
             application/json:
               schema:
@@ -283,6 +291,29 @@ paths:
                 additionalProperties: false
                 properties: {status: {enum: [ok, disk_full]}}
         "405": {$ref: "#/components/responses/OtherMethod"}
+
+  /ready:
+    get:
+      operationId: ready
+      summary: Can this node serve requests?
+      responses:
+        "200":
+          description: It can.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [status]
+                additionalProperties: false
+                properties: {status: {const: ready}}
+        "405": {$ref: "#/components/responses/OtherMethod"}
+        "503":
+          description: |
+            It cannot. The reason is bootstrapping, not_a_member, no_leader, no_quorum, rolled_back,
+            diverged, disk_full or disk_stalled.
+          headers:
+            Retry-After: {required: true, schema: {type: integer, minimum: 1}, description: Seconds.}
+          content: {application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}}
 
   /metrics:
     get:
@@ -414,6 +445,11 @@ components:
       name: Raft-Sequence
       in: header
       description: The change's number in its session. Only together with Raft-Session.
+      schema: {type: integer, minimum: 1, maximum: 18446744073709551615}
+    Cluster:
+      name: Raft-Cluster
+      in: header
+      description: The cluster that opened the session. Any other cluster responds with 410.
       schema: {type: integer, minimum: 1, maximum: 18446744073709551615}
 
   requestBodies:
@@ -569,5 +605,6 @@ components:
           description: Missing where the request did not get as far as the cluster.
           enum: [bad_request, no_such_key, conflict, too_large, unknown, no_leader, not_carried_out,
                  too_busy, invalid, no_room, session_expired, sequence_is_old, members_change,
-                 transfer_failed, not_caught_up]
+                 transfer_failed, not_caught_up, bootstrapping, not_a_member, no_quorum, rolled_back,
+                 diverged, disk_full, disk_stalled]
         outcome: {enum: [not_done, unknown]}

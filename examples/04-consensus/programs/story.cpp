@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <utility>
 #include <vector>
 
 #include "core/overloaded.hpp"
@@ -70,7 +71,8 @@ core::NodeId sender_of(const Input& input) {
 
 void ToldRaft::step(const core::Now& now, const Input& input, Ready& ready) noexcept {
   now_ = now;
-  const Before before{role(), current_term(), leader()};
+  const Before before{role(),       current_term(), leader(), commit_index(), log().last_index(),
+                      is_removed(), successor()};
   if (const auto* start = std::get_if<core::Start<Protocol>>(&input)) remember(start->recovered);
   const core::NodeId from = sender_of(input);
   if (from != core::NodeId{}) {
@@ -87,9 +89,11 @@ void ToldRaft::step(const core::Now& now, const Input& input, Ready& ready) noex
     tell_of_write(ready.writes[i], input);
   }
   tell_of_state(before, input);
+  report_trouble(before, input);
   tell_of_messages(input, ready, first_message);
   if (std::holds_alternative<core::Start<Protocol>>(input)) {
     add("starts; its log goes up to entry " + std::to_string(log().last_index()));
+    report_unknown_peers();
   }
   turn_pages();
 }
@@ -127,6 +131,8 @@ void ToldRaft::judge(core::NodeId from, const RequestVote& request) {
     why = "the vote of this term has gone to " + name(voted_for());
   } else if (!log().is_covered_by(request.last_log_index, request.last_log_term)) {
     why = "its log lacks entries that this one has";
+  } else if (is_rolled_back()) {
+    why = "its log lacks entries that this node has lost";
   } else if (const std::string others = other_founders(request.founders); !others.empty()) {
     why = others;
   } else {
@@ -136,10 +142,14 @@ void ToldRaft::judge(core::NodeId from, const RequestVote& request) {
 
 void ToldRaft::judge(core::NodeId from, const RequestPreVote& request) {
   std::string& why = why_no_pre_vote_[from];
-  if (request.term <= current_term()) {
+  if (is_founded() && !is_member(members(), from)) {
+    why = "it is not a member";
+  } else if (request.term <= current_term()) {
     why = "that term is not ahead of this one";
   } else if (!log().is_covered_by(request.last_log_index, request.last_log_term)) {
     why = "its log lacks entries that this one has";
+  } else if (is_rolled_back()) {
+    why = "its log lacks entries that this node has lost";
   } else if (const std::string others = other_founders(request.founders); !others.empty()) {
     why = others;
   } else {
@@ -210,11 +220,50 @@ std::string ToldRaft::end_of_leadership(const Before& before, const Input& input
 }
 
 void ToldRaft::tell_of_messages(const Input& input, const Ready& ready, std::size_t first) {
-  if (received<TimeoutNow>(input) != nullptr) {
+  if (received<TimeoutNow>(input) != nullptr && role() == Role::candidate) {
     add("is to stand for election at once: " + name(sender_of(input)) + " leaves it the lead");
   }
   tell_of_elections(ready, first, std::holds_alternative<core::Timeout>(input));
   for (std::size_t i = first; i < ready.messages.size(); ++i) tell_of_message(ready.messages[i]);
+}
+
+void ToldRaft::report_trouble(const Before& before, const Input& input) {
+  if (commit_index() != before.commit_index || before.commit_index == before.last_index ||
+      leader() != before.leader) {
+    committed_at_ = now_.mono;
+  }
+  const auto* request = received<AppendEntries>(input);
+  if (request != nullptr && request->term == current_term() && contradicts_committed(*request))
+    has_diverged_ = true;
+  if (is_removed() && !before.removed)
+    add("was removed from the cluster, and starts no more elections");
+  if (received<RolledBack>(input) != nullptr) {
+    add("warning: this node has lost entries that it acknowledged, and is catching up. Was it "
+        "restored from a backup? That can lose writes: see \"Backup and restore\" in the README");
+  }
+  const bool starts_transfer = successor() != core::NodeId{} && before.successor == core::NodeId{};
+  if (starts_transfer && std::holds_alternative<core::Timeout>(input)) {
+    add("transfers the leadership to " + name(successor()) + " because its own disk is " +
+        (is_disk_full() ? "full" : "stalled"));
+  }
+}
+
+/// Editing --peers looks like a way to resize the cluster, but the log decides who is a member.
+void ToldRaft::report_unknown_peers() {
+  std::vector<core::NodeId> listed = ids_of(told_of());
+  std::ranges::stable_sort(listed);
+  const std::vector<core::NodeId> actual = ids_of(everyone(members()));
+  if (!members().cluster || listed.empty() || listed == actual) return;
+  add("warning: --peers lists " + names(listed) + ", but the cluster consists of " + names(actual) +
+      ". --peers does not resize an existing cluster: use /cluster/members");
+}
+
+/// A candidate that receives nothing asks forever, so a repeated denial is logged only once.
+void ToldRaft::report_denied_pre_vote(core::NodeId candidate) {
+  const std::string line =
+      "would not vote for " + name(candidate) + ": " + why_no_pre_vote_[candidate];
+  const std::string denial = in_term(current_term()) + line;
+  if (std::exchange(last_denial_[candidate], denial) != denial) add(line);
 }
 
 /// Everyone in --peers who did not answer when this node asked last.
@@ -252,16 +301,21 @@ void ToldRaft::tell_of_message(const core::Send<Protocol>& sent) {
                                      : "gives " + to + " no vote: " + why_no_vote_[sent.to]);
                  },
                  [&](const PreVoted& voted) {
-                   add(voted.granted
-                           ? "would vote for " + to
-                           : "would not vote for " + to + ": " + why_no_pre_vote_[sent.to]);
+                   if (!voted.granted) return report_denied_pre_vote(sent.to);
+                   add("would vote for " + to);
                  },
                  [&](const InstallSnapshot& part) {
                    if (part.offset > 0) return;
                    add("sends " + to + " a snapshot of the log up to entry " +
                        std::to_string(part.last_included_index));
                  },
-                 [&](const TimeoutNow&) { add("leaves the lead to " + to); },
+                 [&](const TimeoutNow&) {
+                   if (role() == Role::leader) add("leaves the lead to " + to);
+                 },
+                 [&](const RolledBack& lost) {
+                   add("warning: " + to + " has lost entries that it acknowledged, up to entry " +
+                       std::to_string(lost.index) + "; replicating them again");
+                 },
                  [](const auto&) {},  // entries, heartbeats, requests: too many to tell
              },
              sent.message);

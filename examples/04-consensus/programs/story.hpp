@@ -34,6 +34,10 @@ class ToldRaft : public Raft, net::Story {
   const std::deque<Told>& last_told() const { return last_told_; }
   /// Whether that node has said anything to this one in the last half second.
   bool hears(core::NodeId node) const;
+  /// Whether a leader's log has contradicted entries that this node committed.
+  bool has_diverged() const { return has_diverged_; }
+  /// Whether entries have been waiting for several election timeouts, and none was committed.
+  bool is_commit_stalled() const { return now_.mono > committed_at_ + 8 * election_timeout(); }
 
  private:
   /// What the state was before a step.
@@ -41,6 +45,10 @@ class ToldRaft : public Raft, net::Story {
     Role role = Role::follower;
     Term term;
     core::NodeId leader;
+    Index commit_index = 0;
+    Index last_index = 0;
+    bool removed = false;
+    core::NodeId successor;
   };
 
   void remember(const core::Recovered<Protocol>& recovered);
@@ -50,6 +58,9 @@ class ToldRaft : public Raft, net::Story {
   void tell_of_write(const core::Write<Protocol>& write, const Input& input);
   void tell_of_log(const LogFrom& part);
   void tell_of_state(const Before& before, const Input& input);
+  void report_trouble(const Before& before, const Input& input);
+  void report_unknown_peers();
+  void report_denied_pre_vote(core::NodeId candidate);
   void tell_of_messages(const Input& input, const Ready& ready, std::size_t first);
   void tell_of_elections(const Ready& ready, std::size_t first, bool in_time_out);
   void tell_of_message(const core::Send<Protocol>& sent);
@@ -59,7 +70,10 @@ class ToldRaft : public Raft, net::Story {
   void add(const std::string& line);
 
   core::Now now_;
-  std::map<core::NodeId, core::Instant> heard_at_;  // when each said something last
+  core::Instant committed_at_;  // when an entry was last committed, or none was waiting
+  bool has_diverged_ = false;
+  std::map<core::NodeId, std::string> last_denial_;  // of a pre-vote, as logged for each candidate
+  std::map<core::NodeId, core::Instant> heard_at_;   // when each said something last
   std::deque<Told> last_told_;
 
   std::map<core::NodeId, std::string> why_no_vote_;      // to whoever asked last, and gets none

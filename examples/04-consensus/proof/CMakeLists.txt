@@ -26,7 +26,7 @@ foreach(stage IN ITEMS 1-election 2-log 3-disk)
 endforeach()
 
 lab_test(raft_test SOURCES raft_test.cpp raft_snapshot_test.cpp raft_members_test.cpp kv_test.cpp
-         LINKS raft_core)
+         operations_test.cpp LINKS raft_core)
 lab_test(raft_founding_test SOURCES founding_test.cpp LINKS raft_core)
 lab_test(raft_sound_test SOURCES sound_test.cpp LINKS raft_core rapidcheck rapidcheck_gtest)
 lab_test(raft_messages_test SOURCES messages_test.cpp LINKS raft_core wire_json)
@@ -45,6 +45,12 @@ lab_test(raft_scenario_test SOURCES scenario_test.cpp LINKS raft_story)
 lab_test(raft_http_test
   SOURCES http_test.cpp http_client_test.cpp openapi_test.cpp story_test.cpp flags_test.cpp
   LINKS raft_http)
+
+# A plan that once broke members-are-reached: a new voter catches up during a leadership transfer.
+add_test(NAME slow.raft_catch_up_during_transfer
+  COMMAND raft_sim sim --plan ${CMAKE_CURRENT_SOURCE_DIR}/plans/catch-up-during-transfer.txt)
+set_tests_properties(slow.raft_catch_up_during_transfer PROPERTIES LABELS slow)
+add_dependencies(slow_tests raft_sim)
 
 # raft_stage(STAGE FOUND): what the simulator finds in a stage, as stages/README.md tells it.
 function(raft_stage stage found)

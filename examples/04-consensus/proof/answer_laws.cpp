@@ -98,7 +98,13 @@ void AnswerLaws::see_input(Node& node, const Step& step) {
           },
           [&](const core::Closed& closed) { see_closed(node, closed.session); },
           [&](const core::Room& room) { node.room = room.available; },
-          [&](const core::Timeout&) { see_patience(node, step.now); },
+          [&](const core::Timeout&) {
+            see_patience(node, step.now);
+            // A transfer that the leader starts itself; MemberLaws checks its reason.
+            if (step.raft.successor() == core::NodeId{} || node.reign.transfer_until) return;
+            node.reign.transfer_until =
+                step.now.mono + std::chrono::milliseconds(config_.election_timeout_ms);
+          },
           [](const auto&) {},
       },
       step.input);
@@ -197,7 +203,8 @@ void AnswerLaws::see_command(Node& node, const Step& step, const Caller& caller,
 
 std::optional<Refusal> AnswerLaws::refusal_of(const Node& node, const Command& command) const {
   const auto leaves = std::ranges::count(node.open, For::transfer, &Open::what);
-  if (std::ssize(node.open) - leaves >= config_.max_waiting) return Refusal::too_busy;
+  if (std::cmp_greater_equal(std::ssize(node.open) - leaves, config_.max_waiting))
+    return Refusal::too_busy;
   const ClientRequest* const request = std::get_if<ClientRequest>(&command);
   if (request != nullptr) {
     const kv::Limits& limits = config_.machine;

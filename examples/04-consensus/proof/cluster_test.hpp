@@ -129,6 +129,7 @@ class ClusterOf {
     start(id);
   }
 
+  void set_disk_full(std::uint32_t id, bool full) { step(id, core::Room{!full}); }
   /// From now on its writes wait for sync().
   void hold_disk(std::uint32_t id) { hosts_.at(id).held = true; }
   void sync(std::uint32_t id) {
@@ -148,6 +149,8 @@ class ClusterOf {
   /// Nobody hears it, and it hears nobody.
   void cut(std::uint32_t id) { cut_.insert(id); }
   void mend(std::uint32_t id) { cut_.erase(id); }
+  /// It can still send.
+  void drop_incoming(std::uint32_t id) { deaf_.insert(id); }
 
   void tell(std::uint32_t to, std::uint32_t from, const Message& message,
             std::optional<core::Badge> badge = {}) {
@@ -271,6 +274,7 @@ class ClusterOf {
 
   void deliver(const Sent& sent) {
     if (cut_.contains(sent.from) || cut_.contains(sent.to) || !is_up(sent.to)) return;
+    if (deaf_.contains(sent.to)) return;
     tell(sent.to, sent.from, sent.message, sent.badge);
   }
 
@@ -325,6 +329,7 @@ class ClusterOf {
   core::Now now_;
   std::map<std::uint32_t, Host> hosts_;
   std::set<std::uint32_t> cut_;
+  std::set<std::uint32_t> deaf_;
   std::deque<Sent> under_way_;
   std::map<std::uint64_t, Result> answers_;
   std::uint64_t last_request_ = 0;

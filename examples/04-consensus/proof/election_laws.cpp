@@ -118,7 +118,7 @@ void ElectionLaws::see_due(const Step& step, Node& node) {
   const std::string name = name_of(raft.self());
   if (stands || asks) {
     if (step.now.mono < node.earliest) broken("election-timer", name + " stands before it is time");
-  } else if (step.now.mono >= node.latest && may_vote(raft)) {
+  } else if (step.now.mono >= node.latest && may_vote(raft) && !raft.is_removed()) {
     broken("election-timer", name + " does not stand, and it is time");
   } else if (step.now.mono >= node.earliest) {
     node.latest = step.now.mono + 2 * timeout_;  // it may have no vote, and waits on

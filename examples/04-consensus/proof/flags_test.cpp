@@ -57,8 +57,8 @@ TEST(RaftFlags, RefuseWhatDoesNotGoTogether) {
   };
   EXPECT_EQ(wrong(1, three), "");
   EXPECT_EQ(wrong(0, three), "--id must be 1 or more");
-  EXPECT_TRUE(wrong(4, three).starts_with("--peers does not name node 4 itself"));
-  EXPECT_EQ(wrong(70'000, ""), "an id so large needs --port");
+  EXPECT_TRUE(wrong(4, three).starts_with("--peers does not include this node (--id 4)"));
+  EXPECT_EQ(wrong(70'000, ""), "this --id is too large for a default port: set --port");
   Config slow;
   slow.heartbeat_ms = slow.election_timeout_ms;
   EXPECT_TRUE(wrong(1, three, slow).starts_with("--heartbeat-ms must be less"));

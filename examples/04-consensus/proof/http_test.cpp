@@ -127,15 +127,16 @@ TEST_F(RaftHttp, ReadsConditionsAsExpectedVersions) {
     expect_refused(put({{"If-Match", wrong}}), 400, "If-Match must be one version");
   }
   expect_refused(put({{"If-None-Match", "\"17\""}}), 400, "If-None-Match must be *");
-  expect_refused(put({{"If-Match", "\"1\""}, {"If-None-Match", "*"}}), 400, "exclude each other");
+  expect_refused(put({{"If-Match", "\"1\""}, {"If-None-Match", "*"}}), 400, "cannot be combined");
   expect_refused(put({{"If-Match", "\"1\""}, {"If-Match", "\"2\""}}), 400, "appears twice");
-  expect_refused(ask("DELETE", "/kv/a", "", {{"If-None-Match", "*"}}), 400, "not there");
+  expect_refused(ask("DELETE", "/kv/a", "", {{"If-None-Match", "*"}}), 400, "does not support");
 }
 
 TEST_F(RaftHttp, AppendsUnderNoCondition) {
   for (const std::string name : {"If-Match", "If-None-Match"}) {
-    expect_refused(ask("POST", "/kv/a/append", "v", {{name, "*"}}), 400, "takes no " + name);
-    expect_refused(ask("POST", "/kv/a/append", "v", {{name, ""}}), 400, "takes no " + name);
+    expect_refused(ask("POST", "/kv/a/append", "v", {{name, "*"}}), 400,
+                   "does not support " + name);
+    expect_refused(ask("POST", "/kv/a/append", "v", {{name, ""}}), 400, "does not support " + name);
   }
 }
 
@@ -153,8 +154,8 @@ TEST_F(RaftHttp, RefusesHalfASession) {
   const std::vector<std::pair<std::string, std::string>> targets = {
       {"PUT", "/kv/a"}, {"DELETE", "/kv/a"}, {"POST", "/kv/a/append"}};
   for (const auto& [method, path] : targets) {
-    expect_refused(ask(method, path, "", {{"Raft-Session", "17"}}), 400, "both or neither");
-    expect_refused(ask(method, path, "", {{"Raft-Sequence", "1"}}), 400, "both or neither");
+    expect_refused(ask(method, path, "", {{"Raft-Session", "17"}}), 400, "must be sent together");
+    expect_refused(ask(method, path, "", {{"Raft-Sequence", "1"}}), 400, "must be sent together");
     for (const std::string wrong : {"0", "-1", "x", "", "1.0", "18446744073709551616"}) {
       expect_refused(ask(method, path, "", {{"Raft-Session", wrong}, {"Raft-Sequence", "1"}}), 400,
                      "Raft-Session must be a positive integer");

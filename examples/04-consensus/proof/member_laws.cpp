@@ -74,6 +74,9 @@ void MemberLaws::see_step(const Step& step) {
   see_members(step, node);
   see_sent(step, before, node);
   see_completed(step, node);
+  see_removal(step, node);
+  node.disk.see(step);
+  see_unrequested_transfer(step, node);
   see_told(step, node);
   see_move(step, node);
   remember(step, node);
@@ -361,6 +364,19 @@ void MemberLaws::see_completed(const Step& step, const Node& node) {
   }
 }
 
+/// A false notice would keep a voter from starting elections.
+void MemberLaws::see_removal(const Step& step, const Node& node) {
+  for (const core::Send<Protocol>& sent : step.messages) {
+    const auto* notice = std::get_if<NotMember>(&sent.message);
+    if (notice == nullptr) continue;
+    const auto after = node.members.upper_bound(notice->index);
+    const bool is_committed =
+        notice->index <= step.raft.commit_index() && after != node.members.begin();
+    if (is_committed && !belongs_to(std::prev(after)->second, sent.to)) continue;
+    broken("members-as-logged", step, "announces a removal that is not committed");
+  }
+}
+
 /// Judged by the members of before the step: nothing that has a node stand changes them.
 void MemberLaws::see_stand(const Step& step, const Node& node) {
   const core::NodeId self = step.raft.self();
@@ -438,7 +454,7 @@ void MemberLaws::digest_of(const Node& node, core::Digest& digest) {
     digest.add(from);
     for (const ForwardId& id : taken) digest.add(id.incarnation).add(id.number);
   }
-  digest.add(node.told_in);
+  node.disk.add_to(digest.add(node.told_in));
   for (const Term term : node.ordered) digest.add(term);
   if (!node.move) return;
   const auto& [from, first, second] = node.move->caller.value_or(Caller{});

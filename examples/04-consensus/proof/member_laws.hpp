@@ -31,7 +31,8 @@ namespace raft {
 ///                       that is not committed
 ///   lead-moves-as-asked a leader that is asked to go takes no change meanwhile, tells the one that
 ///                       is named, once, as soon as it has the whole log; that one stands at once;
-///                       and who asked is told what came of it when it has
+///                       and who asked is told what came of it when it has. Unasked, it does so
+///                       only because of its disk, or as it steps down for lack of a quorum
 class MemberLaws : public sim::Judge {
  public:
   explicit MemberLaws(const Config& config);
@@ -74,6 +75,7 @@ class MemberLaws : public sim::Judge {
     std::optional<Members> wanted;                      // when they have it
     Index asked_behind = 0;                             // committed when a change was asked for
     std::optional<Move> move;
+    OwnDisk disk;
     Term told_in;            // it told another to stand
     std::set<Term> ordered;  // terms that it stood in because it was told to
   };
@@ -103,6 +105,7 @@ class MemberLaws : public sim::Judge {
   static void take(Index base, const LogFrom& part, std::map<Index, Members>& members);
   void see_members(const Step& step, const Node& node);
   void see_completed(const Step& step, const Node& node);
+  void see_removal(const Step& step, const Node& node);
   void see_stand(const Step& step, const Node& node);
   void see_sent(const Step& step, const std::vector<core::Peer>& before, const Node& node);
 
@@ -114,6 +117,7 @@ class MemberLaws : public sim::Judge {
   void see_lease(const Step& step, const Node& node, const Asked& asked, const ClientQuery& query);
   static void see_closed(core::SessionId session, Node& node);
   void see_order(const Step& step, Node& node, const TimeoutNow& order);
+  void see_unrequested_transfer(const Step& step, Node& node);
   void see_told(const Step& step, Node& node);
   void see_move(const Step& step, Node& node);
 

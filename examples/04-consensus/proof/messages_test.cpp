@@ -54,6 +54,9 @@ TEST(RaftMessages, KeepTheFormatOfWhatNodesSay) {
   golden.add("install snapshot", InstallSnapshot{{2}, 12, {2}, 1, true, {session}});
   golden.add("snapshot received", SnapshotReceived{{2}, 12, 2});
   golden.add("timeout now", TimeoutNow{{2}});
+  golden.add("ping", Ping{{2}, 9, true});
+  golden.add("not member", NotMember{{2}, 12});
+  golden.add("rolled back", RolledBack{{2}, 12});
   golden.add("as a message", Message(Stale{{2}}));
   golden.expect_every_alternative<Message>();
   golden.check();

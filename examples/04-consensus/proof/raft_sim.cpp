@@ -158,9 +158,8 @@ void System::draw_long_tails(Options& options, core::Prng& prng) {
   options.check_quorum = 0;
 }
 
-/// In half of the runs. Nodes that are removed are not told, and stand for election for ever.
-/// Without check-quorum they would disturb the others; and without pre-vote they would be many
-/// terms ahead, and depose each leader that takes them in anew.
+/// In half of the runs. These use check-quorum and pre-vote, as real clusters do by default;
+/// `--set pre_vote=0` tests membership changes without it.
 void System::draw_changes(Options& options, core::Prng& prng) {
   const bool changes = prng.below(2) == 0;
   const bool transfers = prng.below(2) == 0;

@@ -49,6 +49,9 @@ Term term_of(const Message& message) {
                         [](const Forward&) { return Term{}; },
                         [](const Forwarded&) { return Term{}; },
                         [](const RequestPreVote&) { return Term{}; },
+                        [](const Ping&) { return Term{}; },
+                        [](const NotMember&) { return Term{}; },
+                        [](const RolledBack&) { return Term{}; },
                         [](const auto& rpc) { return rpc.term; },
                     },
                     message);

@@ -98,6 +98,11 @@ void ReplicationLaws::see_received(const Step& step, const core::Receive<Protoco
   const auto found = node.peers.find(received.from);
   if (found == node.peers.end()) return;
   Peer& peer = found->second;
+  const auto* ping = std::get_if<Ping>(&received.message);
+  if (ping != nullptr && ping->term == raft.current_term()) {
+    peer.heard_at = step.now.mono;
+    peer.was_full = peer.was_full || ping->disk_full;
+  }
   const auto* forward = std::get_if<Forward>(&received.message);
   const auto* appended = std::get_if<Appended>(&received.message);
   const auto* mismatch = std::get_if<Mismatch>(&received.message);
@@ -201,6 +206,7 @@ void ReplicationLaws::see_unsent(const Raft& raft, const Node& node) {
   for (const auto& [id, peer] : node.peers) {
     const bool is_behind = peer.next <= raft.log().base_index();
     const bool waits = is_behind || peer.is_lost || peer.on_the_way.size() >= config_.max_in_flight;
+    if (peer.was_full && raft.is_paused(id)) continue;
     if (waits || peer.next > raft.log().last_index()) continue;
     broken("sends-at-once", name_of(raft.self()) + " does not send entry " +
                                 std::to_string(peer.next) + " to " + name_of(id));
@@ -280,7 +286,7 @@ std::uint64_t ReplicationLaws::digest() const {
     for (const auto& [seq, index] : node.writing) digest.add(seq).add(index);
     for (const auto& [other, peer] : node.peers) {
       digest.add(other).add(peer.next).add(peer.match).add(std::uint64_t{peer.is_lost});
-      digest.add(peer.heard_at);
+      digest.add(peer.heard_at).add(std::uint64_t{peer.was_full});
       for (const Index last : peer.on_the_way) digest.add(last);
     }
   }

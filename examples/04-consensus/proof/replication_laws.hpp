@@ -41,6 +41,7 @@ class ReplicationLaws : public sim::Judge {
     bool is_lost = false;  // where the logs part is not known
     std::deque<Index> on_the_way;  // the last entries of messages without an answer
     core::Instant heard_at;
+    bool was_full = false;  // it has reported a full disk in this term
   };
 
   struct Node {

@@ -104,7 +104,8 @@ void ReplyLaws::see_received(const Step& step, Node& node,
 /// None: it must not be disturbed.
 std::optional<Message> ReplyLaws::answer_to(const Step& step, const Node& node, core::NodeId from,
                                             const RequestVote& request) const {
-  const bool is_steady = config_.check_quorum || config_.lease_reads;
+  const bool is_steady =
+      config_.check_quorum || config_.lease_reads || !belongs_to(step.raft.members(), from);
   if (is_steady && !request.transfer && hears_a_leader(step, node)) return {};
   const bool is_new = request.term > node.term;
   const bool is_free = is_new || (request.term == node.term &&

@@ -266,7 +266,7 @@ void SnapshotLaws::see_lacking(const Step& step, const Followers& before, const 
   });
   for (const auto& [id, follower] : node.followers) {
     const auto was = before.find(id);
-    if (follower.going || was == before.end()) continue;
+    if (follower.going || was == before.end() || step.raft.is_paused(id)) continue;
     const bool answers =
         appended != nullptr && received->from == id && appended->term == node.leads_in;
     const bool lacks = was->second.lacks && follower.match + 1 <= step.raft.log().base_index();

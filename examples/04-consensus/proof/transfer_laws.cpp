@@ -84,6 +84,17 @@ void MemberLaws::see_order(const Step& step, Node& node, const TimeoutNow& order
          is_due ? "is told to stand, and does not" : "stands by an order that is not for it");
 }
 
+void MemberLaws::see_unrequested_transfer(const Step& step, Node& node) {
+  const core::NodeId to = step.raft.successor();
+  if (node.move || to == core::NodeId{}) return;
+  const bool has_reason = step.raft.is_disk_full() || node.disk.last_durable < node.disk.last_write;
+  if (!has_reason || !has_vote(step.raft.members(), to)) {
+    broken("lead-moves-as-asked", step,
+           "transfers the leadership with a healthy disk, or to a non-voter");
+  }
+  node.move = Move{{}, to, step.now.mono + std::chrono::milliseconds(config_.election_timeout_ms)};
+}
+
 /// Its log only grows, so when it told the other it had no less than before the step.
 void MemberLaws::see_told(const Step& step, Node& node) {
   for (const core::Send<Protocol>& sent : step.messages) {
@@ -93,6 +104,9 @@ void MemberLaws::see_told(const Step& step, Node& node) {
     }
     const TimeoutNow* order = std::get_if<TimeoutNow>(&sent.message);
     if (order == nullptr) continue;
+    const bool lost_quorum = std::holds_alternative<core::Timeout>(step.input) &&
+                             node.role == Role::leader && step.raft.role() == Role::follower;
+    if (lost_quorum && order->term == node.term) continue;
     const bool is_due =
         node.move && !node.move->told && sent.to == node.move->to && order->term == node.term &&
         node.role == Role::leader &&

@@ -1,0 +1,98 @@
+// One unhealthy node must not stop a healthy majority.
+//
+// Elections replace a leader that is silent. A leader with a full or stalled disk still sends
+// heartbeats, so it has to notice the problem itself and transfer the leadership. Followers report
+// disk trouble with a Ping, the only reply to AppendEntries that does not wait for the disk.
+#include <algorithm>
+#include <chrono>
+
+#include "raft.hpp"
+
+namespace raft {
+
+/// Called before each step, so an idle disk starts its next write with no time on the clock.
+void Raft::watch_disk(const core::Now& now, const Input& input) {
+  const auto* persisted = std::get_if<core::Persisted>(&input);
+  const bool has_synced = persisted != nullptr && persisted->lane == core::Lane::control;
+  if (has_synced || journal_.last_persisted() == journal_.last_write()) synced_at_ = now.mono;
+}
+
+/// Without this, check-quorum would mistake followers with slow disks for dead ones.
+void Raft::report_disk(const core::Now& now, const AppendEntries& request, Decisions& out) {
+  const bool is_slow = now.mono >= synced_at_ + election_timeout();
+  if (is_slow || !room_) say_at_once(leader_, Ping{current_term_, request.round, !room_}, out);
+}
+
+void Raft::on_ping(const core::Now& now, core::NodeId from, const Ping& ping, Decisions& out) {
+  notify_if_not_member(from, out);
+  Progress* progress = progress_of(now, from, ping.term);
+  if (progress == nullptr || !ping.disk_full || ping.round > round_) return;
+  progress->full_until_round = std::max(progress->full_until_round, ping.round + 1);
+  if (should_pause(now, *progress)) progress->paused = true;
+}
+
+/// The nodes that have replied recently and have free disk space.
+std::set<core::NodeId> Raft::healthy_nodes(const core::Now& now) const {
+  std::set<core::NodeId> healthy;
+  for (const auto& [node, progress] : progress_) {
+    const bool is_healthy = !progress.is_full() && is_reachable(now, progress);
+    if (node == config_.self ? room_ : is_healthy) healthy.insert(node);
+  }
+  return healthy;
+}
+
+/// More entries would use up the follower's reserved space and stop it. It still gets them if no
+/// quorum exists without it.
+bool Raft::should_pause(const core::Now& now, const Progress& progress) const {
+  return progress.is_full() && is_quorum(healthy_nodes(now));
+}
+
+bool Raft::is_paused(core::NodeId node) const {
+  const auto found = progress_.find(node);
+  return found != progress_.end() && found->second.paused;
+}
+
+/// The followers commit entries without the leader's disk, so clients are served while it waits.
+/// That leaves time to tell a stalled disk from one that is busy with a large write.
+bool Raft::is_disk_stalled(const core::Now& now) const {
+  constexpr std::uint64_t slowest_bytes_per_ms = 4 << 10;
+  constexpr std::uint64_t max_counted_bytes = 16 << 20;
+  const core::Duration overdue = now.mono - synced_at_ - 4 * election_timeout();
+  const Index durable = std::max(match_index(config_.self), log_.base_index());
+  if (overdue < core::Duration::zero() || durable >= commit_index_) return false;
+  std::uint64_t bytes = 0;
+  for (Index index = durable + 1; index <= commit_index_ && bytes < max_counted_bytes; ++index) {
+    bytes += size_of(log_.at(index));
+  }
+  return overdue >= std::chrono::milliseconds(bytes / slowest_bytes_per_ms);
+}
+
+/// Transfers the leadership to the most up-to-date healthy voter. If the others are no healthy
+/// quorum, this node remains leader, because it can still serve reads.
+void Raft::check_disk(const core::Now& now, Decisions& out) {
+  if (transfer_ || (room_ && !is_disk_stalled(now))) return;
+  std::set<core::NodeId> healthy = healthy_nodes(now);
+  std::erase_if(healthy, [&](core::NodeId node) {
+    return node == config_.self || !is_voter(members(), node) || match_index(node) < term_start_;
+  });
+  if (!is_quorum(healthy)) return;
+  const core::NodeId best =
+      std::ranges::max(healthy, {}, [&](core::NodeId node) { return match_index(node); });
+  transfer_ = Transfer{{}, best, now.mono + election_timeout(), false};
+  hand_over(out);
+}
+
+/// A leader that steps down may have lost only its incoming messages. Its heartbeats have then
+/// delayed the election, so it asks the voter that went silent last to start one now.
+void Raft::prompt_election(const core::Now& now, Decisions& out) {
+  std::vector<core::NodeId> silent;
+  for (const core::Peer& voter : members().voters) {
+    if (voter.id == config_.self || is_reachable(now, progress_.at(voter.id))) continue;
+    silent.push_back(voter.id);
+  }
+  if (silent.empty()) return;
+  const auto heard_at = [&](core::NodeId node) { return progress_.at(node).heard_at; };
+  say_at_once(std::ranges::max(silent, {}, heard_at), TimeoutNow{current_term_}, out);
+}
+
+}  // namespace raft

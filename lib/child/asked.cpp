@@ -6,14 +6,13 @@
 
 namespace child {
 
-namespace {
-
-/// In quotes, as a shell wants it.
 std::string in_quotes(std::string_view text) {
   std::string out = "'";
   for (const char c : text) out += c == '\'' ? std::string("'\\''") : std::string(1, c);
   return out + "'";
 }
+
+namespace {
 
 /// The error is a sentence.
 std::optional<std::string> take_number(std::string_view name, std::string_view text,

@@ -7,9 +7,13 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 namespace child {
+
+/// `text` as one word of a shell command.
+std::string in_quotes(std::string_view text);
 
 struct Asked {
   std::optional<std::string> core;

@@ -28,6 +28,18 @@
 
 namespace child {
 
+/// The lines of a system that has no view and only replies to requests.
+template <class P>
+struct PlainLines {
+  using Protocol = P;
+  using View = core::NoView;
+  using Answer = CoreAnswer<P>;
+
+  static std::string objection(const core::Ready<P>& ready) {
+    return ready.pushes.empty() ? "" : "has pushes: this system only replies to requests";
+  }
+};
+
 template <class L>
 class ChildCore final : public core::AnyCore<typename L::Protocol, typename L::View> {
  public:
@@ -101,7 +113,8 @@ class ChildCore final : public core::AnyCore<typename L::Protocol, typename L::V
 /// fails.
 template <class L>
 typename core::Any<typename L::Protocol, typename L::View>::Maker maker_of(CoreOptions options) {
-  auto processes = std::make_shared<CoreProcesses>(std::move(options.process));
+  auto processes =
+      std::make_shared<CoreProcesses>(std::move(options.process), options.new_process_after_crash);
   return [processes, show = options.show](const typename L::Protocol::Config& config,
                                           std::uint64_t seed) {
     return std::make_unique<ChildCore<L>>(processes, show, config, seed);

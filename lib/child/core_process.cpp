@@ -2,6 +2,7 @@
 
 #include <cstdio>
 #include <cstdlib>
+#include <string_view>
 
 namespace child {
 
@@ -13,6 +14,23 @@ std::string beginning_of(const std::string& line) {
   return line.substr(0, most) + "... (" + std::to_string(line.size()) + " bytes)";
 }
 
+/// JSON allows U+2028 and U+2029 in strings, but Node's readline takes them for line breaks.
+std::string escape_separators(std::string_view json) {
+  std::string escaped;
+  for (auto at = json.find("\xe2\x80"); at != std::string_view::npos; at = json.find("\xe2\x80")) {
+    const std::string_view character = json.substr(at, 3);
+    escaped += json.substr(0, at);
+    if (character == "\u2028" || character == "\u2029") {
+      escaped += character == "\u2028" ? "\\u2028" : "\\u2029";
+    } else {
+      escaped += character;
+    }
+    json.remove_prefix(at + character.size());
+  }
+  escaped += json;
+  return escaped;
+}
+
 }  // namespace
 
 std::unique_ptr<Process> CoreProcesses::take(bool fresh) {
@@ -21,7 +39,7 @@ std::unique_ptr<Process> CoreProcesses::take(bool fresh) {
     last = std::move(waiting_.back());
     waiting_.pop_back();
   }
-  if (last && !fresh) return last;
+  if (last && (!fresh || !new_process_after_crash_)) return last;
   last.reset();  // and whatever it knew
   auto started = Process::start(options_);
   if (started) return std::move(*started);
@@ -31,7 +49,7 @@ std::unique_ptr<Process> CoreProcesses::take(bool fresh) {
 }
 
 std::string CoreProcess::ask(const std::string& line) {
-  auto answer = process_->ask(line);
+  auto answer = process_->ask(escape_separators(line));
   if (!answer) give_up(answer.error(), line, "");
   return std::move(*answer);
 }

@@ -18,14 +18,16 @@ inline constexpr int core_failed = 3;
 
 struct CoreOptions {
   Options process;
-  bool show = false;  // a page is to have something to show
+  bool show = false;                    // a page is to have something to show
+  bool new_process_after_crash = true;  // false: the same process gets the next `start` line
 };
 
 /// The processes, as they go from one life of a core to the next: starting takes an interpreter
 /// longer than a whole run.
 class CoreProcesses {
  public:
-  explicit CoreProcesses(Options options) : options_(std::move(options)) {}
+  CoreProcesses(Options options, bool new_process_after_crash)
+      : options_(std::move(options)), new_process_after_crash_(new_process_after_crash) {}
 
   const std::string& command() const { return options_.command; }
 
@@ -35,6 +37,7 @@ class CoreProcesses {
 
  private:
   Options options_;
+  bool new_process_after_crash_;
   std::vector<std::unique_ptr<Process>> waiting_;  // as many as there were nodes
 };
 

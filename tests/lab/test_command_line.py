@@ -65,7 +65,7 @@ class CommandLine(LabTest):
             (("delay", "1", "2", "60001"), "60000"),
             (("test", "nothing-of-that-name"), "no part"),
             (("sim", "nothing"), "no simulator"),
-            (("sim", "consensus", "--core", "x", "--seeds", "0..1"), "Choose one of:"),
+            (("sim", "shards", "--core", "x", "--seeds", "0..1"), "Choose one of:"),
             (("up", "book", "--core", "x"), "./lab up queue --core"),
             (("sim", "queue", "--mine", "nothing"), "./lab exercise list"),
             (("replay", "queue", "--mine", "../my", "--seed", "0"), "no exercise '../my'"),

@@ -51,6 +51,10 @@ class Reader {
     if (kind == "judged-core") return take_simulator(catalog_.judged_cores, line);
     if (catalog_.systems.empty()) return false;
     if (kind == "leader") return take_leader(line);
+    if (kind == "any-page") {
+      catalog_.systems.back().any_page = true;
+      return true;
+    }
     if (kind == "soon") return take_soon(line);
     if (kind == "server") return take_process(line, Role::server);
     if (kind == "client") return take_process(line, Role::client);
@@ -297,7 +301,9 @@ namespace {
 
 // What to try next with a core of the reader's, which may not know yet what the page and curl ask.
 void try_with(SystemSpec& system, const std::string& flag) {
-  std::erase_if(system.tries, [](const std::string& line) { return line.contains("http://"); });
+  std::erase_if(system.tries, [&](const std::string& line) {
+    return !system.any_page && line.contains("http://");
+  });
   for (std::string& line : system.tries) {
     if (line.starts_with("./lab sim ")) line += " " + flag;
   }

@@ -35,6 +35,7 @@ struct SystemSpec {
   std::uint16_t port = 0;
   std::string about;
   bool only_by_name = false;      // `./lab up` alone leaves it out
+  bool any_page = false;          // its dashboard works with any core
   std::set<std::uint16_t> ports;  // all that its servers listen on
   std::vector<ProcessSpec> processes;
   std::vector<std::string> tries;     // what a reader may try next

@@ -1,7 +1,7 @@
 # The workload and the judgement are those of the simulator; only the machines are real.
 lab_program(torture
   SOURCES main.cpp agreement.cpp draw.cpp nemesis.cpp nodes.cpp plan.cpp round.cpp signals.cpp
-  LINKS torture_consensus torture_store CLI11::CLI11 Threads::Threads)
+  LINKS torture_consensus torture_store child CLI11::CLI11 Threads::Threads)
 target_include_directories(torture PRIVATE ${PROJECT_SOURCE_DIR}/tools)
 add_dependencies(torture linearize)
 

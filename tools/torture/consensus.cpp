@@ -177,6 +177,15 @@ raft::Options Raft::draw_options(core::Prng& prng) {
   return options;
 }
 
+/// Batches are small because a simple leader resends one to a dead follower for every request.
+std::string draw_figure_2_options(core::Prng& prng) {
+  raft::Options options = Raft::draw_options(prng);
+  options.sessions = 0;
+  options.transfer_percent = 0;
+  options.max_entries = draw(prng, 10, 30);
+  return sim::to_text(options);
+}
+
 /// HTTP has no path for a key that is empty, and nodes take none that is too long.
 bool Raft::has_a_path(const raft::Ask& ask) {
   const auto* request = std::get_if<raft::ClientRequest>(&ask.command);
@@ -232,10 +241,10 @@ std::optional<sim::Finding> Raft::judge(const std::vector<const RaftBook*>& book
 
 }  // namespace
 
-System consensus_system() {
+System consensus_system(bool any_core) {
   return {.name = std::string(raft::System::name),
           .node = TORTURE_RAFT_NODE,
-          .draw_options = TrialOf<Raft>::draw_options,
+          .draw_options = any_core ? draw_figure_2_options : TrialOf<Raft>::draw_options,
           .trial = TrialOf<Raft>::make,
           .report = "/cluster",
           .places = {"last_applied", "last_log_index"},

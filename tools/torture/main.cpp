@@ -16,6 +16,7 @@
 #include <optional>
 #include <random>
 
+#include "child/asked.hpp"
 #include "history.hpp"
 #include "plan.hpp"
 #include "round.hpp"
@@ -37,6 +38,8 @@ struct Asked {
   std::string plan;
   std::string folder;
   std::string node;
+  std::string core;
+  std::string mine;  // the exercise from which ./lab built `core`
   std::uint32_t hangs_after_s = 120;
   bool keep = false;
 };
@@ -62,6 +65,9 @@ void add_flags(CLI::App& app, Asked& asked) {
       ->multi_option_policy(CLI::MultiOptionPolicy::TakeLast);  // ./lab names one first
   app.add_flag("--keep", asked.keep, "keep the folders of good rounds, too");
   app.add_option("--node", asked.node, "another program as node, for example one with a bug");
+  CLI::Option* core =
+      app.add_option("--core", asked.core, "run this command as the core of every node");
+  app.add_option("--mine", asked.mine)->needs(core)->group("");
   app.add_option("--hangs-after", asked.hangs_after_s,
                  "seconds without an answer, when all is healed, until a round is given up")
       ->check(CLI::Range(1, 86'400))
@@ -102,6 +108,20 @@ fs::path make_folder(const Asked& asked) {
   return name;
 }
 
+/// Nodes run in the round's folder, but a core's command is relative to the current one.
+std::vector<std::string> node_command(const Asked& asked, const System& system) {
+  const std::string node = asked.node.empty() ? system.node : fs::absolute(asked.node);
+  if (asked.core.empty()) return {node};
+  return {node, "--core",
+          "cd " + child::in_quotes(fs::current_path().string()) + " && " + asked.core};
+}
+
+/// The flag that selects the same core in another command.
+std::string core_flag(const Asked& asked) {
+  if (!asked.mine.empty()) return " --mine " + asked.mine;
+  return asked.core.empty() ? "" : " --core " + child::in_quotes(asked.core);
+}
+
 class Torture {
  public:
   Torture(const Asked& asked, const System& system, std::optional<Scenario> given)
@@ -133,7 +153,7 @@ class Torture {
                                     : fmt::format("round {}, seed {}, crashes of {}", round_, seed,
                                                   seed % 2 == 0 ? "the power" : "processes");
     RoundOptions options{
-        .node = asked_.node.empty() ? system_.node : fs::absolute(asked_.node),
+        .node = node_command(asked_, system_),
         .folder = folder_ / fmt::format("round-{}", round_),
         .hangs_after = std::chrono::seconds(asked_.hangs_after_s),
         .show = [&](const std::string& what) { screen_.show(name + ": " + what); }};
@@ -155,7 +175,7 @@ class Torture {
     }
     screen_.line(fmt::format("{}: {}", name, verdict.tally.words()));
     screen_.line(fmt::format("{}: {}", verdict.law, verdict.what));
-    const std::string plan = (folder / "plan.txt").string();
+    const std::string plan = (folder / "plan.txt").string() + core_flag(asked_);
     screen_.line(fmt::format("all of it is in {}", folder.string()));
     screen_.line(fmt::format("again: ./lab torture {} --plan {}", system_.name, plan));
     screen_.line(fmt::format("simulated: ./lab sim {} --plan {}", system_.name, plan));
@@ -173,7 +193,8 @@ class Torture {
 };
 
 int run(const Asked& asked) {
-  const System system = asked.system == "store" ? store_system() : consensus_system();
+  const System system =
+      asked.system == "store" ? store_system() : consensus_system(!asked.core.empty());
   std::optional<Scenario> given;
   if (!asked.plan.empty()) {
     std::ifstream in(asked.plan);

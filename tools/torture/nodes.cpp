@@ -38,7 +38,7 @@ std::string local(std::uint16_t port) { return fmt::format("127.0.0.1:{}", port)
 
 }  // namespace
 
-Nodes::Nodes(fs::path program, fs::path folder, const Scenario& scenario)
+Nodes::Nodes(std::vector<std::string> program, fs::path folder, const Scenario& scenario)
     : program_(std::move(program)),
       folder_(std::move(folder)),
       trial_(*scenario.trial),
@@ -73,8 +73,8 @@ std::vector<std::string> Nodes::command(core::NodeId id, bool power) const {
         fmt::format("{}{}={}", peers.empty() ? "" : ",", peer.id.value, addresses_.at(peer.id));
   }
   const std::string& address = addresses_.at(id);
-  std::vector<std::string> words = {program_.string(), "--lab", "--data-dir",
-                                    folder_of(id).string()};
+  std::vector<std::string> words = program_;
+  words.insert(words.end(), {"--lab", "--data-dir", folder_of(id).string()});
   const auto flag = [&](const char* name, const std::string& value) {
     words.insert(words.end(), {name, value});
   };

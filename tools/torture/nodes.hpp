@@ -30,7 +30,7 @@ class Nodes {
  public:
   /// `program` is the node to run; `folder` gets a folder and a log for each. The scenario must
   /// outlive the nodes.
-  Nodes(std::filesystem::path program, std::filesystem::path folder, const Scenario& scenario);
+  Nodes(std::vector<std::string> program, std::filesystem::path folder, const Scenario& scenario);
   Nodes(const Nodes&) = delete;
   Nodes& operator=(const Nodes&) = delete;
   ~Nodes();  // kills all that run
@@ -82,7 +82,7 @@ class Nodes {
   bool tell(core::NodeId id, const std::string& order) const;
   bool tell_links_of(core::NodeId id);
 
-  std::filesystem::path program_;
+  std::vector<std::string> program_;
   std::filesystem::path folder_;
   const Trial& trial_;
   core::Duration sync_;  // of a disk, at least

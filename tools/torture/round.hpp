@@ -8,6 +8,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "plan.hpp"
 
@@ -37,7 +38,7 @@ inline constexpr const char* interrupted = "interrupted";  // by a signal
 inline constexpr const char* no_start = "start";           // what is wrong with this machine
 
 struct RoundOptions {
-  std::filesystem::path node;             // the program that is tried
+  std::vector<std::string> node;          // the program that is tried, and its first flags
   std::filesystem::path folder;           // gets the data, the logs, the plan and the history
   std::chrono::seconds hangs_after{120};  // without an answer to the fresh work
   std::function<void(const std::string&)> show;  // the state of things, now and then

@@ -89,7 +89,8 @@ struct System {
   std::string same;                 // the law that level nodes hold the same
 };
 
-System consensus_system();
+/// With `any_core`, its plans use only what Figure 2 of the Raft paper provides.
+System consensus_system(bool any_core);
 System store_system();
 
 }  // namespace torture

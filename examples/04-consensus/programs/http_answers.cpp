@@ -156,6 +156,8 @@ net::HttpResponse refused(const Raft& core, const Asked& asked, Refusal why) {
   return not_done(words.status, wire::name_of(why), words.text);
 }
 
+}  // namespace
+
 // ---- What a node knows of the cluster -----------------------------------------------------------
 
 std::string_view name_of(Role role) {
@@ -190,8 +192,6 @@ std::string members_json(const Members& members) {
   add(leaving, "leaving");
   return net::array_text(all, [](const std::string& one) { return one; });
 }
-
-}  // namespace
 
 std::string etag(kv::Version version) { return "\"" + std::to_string(version) + "\""; }
 

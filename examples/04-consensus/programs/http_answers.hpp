@@ -21,6 +21,8 @@ net::HttpResponse response_to(const Raft& core, const Asked& asked, const Result
 
 /// What this node knows of the cluster, as JSON.
 std::string cluster_json(const Raft& core);
+std::string members_json(const Members& members);
+std::string_view name_of(Role role);
 
 /// "\"17\"".
 std::string etag(kv::Version version);

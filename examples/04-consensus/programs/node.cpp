@@ -1,5 +1,6 @@
 // A node of the cluster: the core on real sockets and a real disk.
 #include "alone.hpp"
+#include "any_node.hpp"
 #include "flags.hpp"
 #include "http.hpp"
 #include "messages_wire.hpp"
@@ -73,9 +74,14 @@ int main(int argc, char** argv) {
              "Turn --data-dir into a new single-node cluster, then exit. Use this to restore a "
              "backup, or after losing a majority of the disks");
   add_raft_flags(flags, config);
+  std::string core;
+  flags.add("--core", core, "Run this command as the core, exchanging lines of JSON with it");
   flags.check([&] {
     const auto named = raft::peers_in(peers);
     if (!named) return "--peers: " + named.error();
+    if (!core.empty() && (alone || named->size() < 2)) {
+      return std::string("--core needs two or more nodes in --peers, and excludes --go-on-alone");
+    }
     const raft::Defaults defaults{!flags.given("--port"), !flags.given("--peer-port"),
                                   !flags.given("--peer-listen")};
     const auto agreed = raft::agree(*named, defaults, options, config);
@@ -84,6 +90,7 @@ int main(int argc, char** argv) {
   if (const auto ended = flags.parse(argc, argv)) return *ended;
 
   net::start_log();
+  if (!core.empty()) return raft::run_any_node(core, config, options);
   if (alone) {
     const auto done = raft::go_on_alone(config, options);
     if (done)

@@ -33,16 +33,6 @@ std::string words_of(const Operation& operation) {
       operation);
 }
 
-std::string words_of(const Payload& payload) {
-  return std::visit(core::Overloaded{
-                        [](const Nothing&) { return std::string("a new leader begins"); },
-                        [](const Change& change) { return words_of(change.operation); },
-                        [](const OpenSession&) { return std::string("a client's session"); },
-                        [](const Members&) { return std::string("who belongs to the cluster"); },
-                    },
-                    payload);
-}
-
 std::string entries_json(const Log& log) {
   constexpr Index most = 8;
   const Index shown = std::min(most, log.last_index() - log.base_index());
@@ -72,6 +62,18 @@ std::string nodes_json(const ToldRaft& core) {
   return net::array_text(nodes, [](const std::string& one) { return one; });
 }
 
+}  // namespace
+
+std::string words_of(const Payload& payload) {
+  return std::visit(core::Overloaded{
+                        [](const Nothing&) { return std::string("a new leader begins"); },
+                        [](const Change& change) { return words_of(change.operation); },
+                        [](const OpenSession&) { return std::string("a client's session"); },
+                        [](const Members&) { return std::string("who belongs to the cluster"); },
+                    },
+                    payload);
+}
+
 std::string told_json(const ToldRaft::Told& told) {
   const auto at = std::chrono::duration_cast<std::chrono::milliseconds>(told.at.time_since_epoch());
   return net::ObjectText()
@@ -80,8 +82,6 @@ std::string told_json(const ToldRaft::Told& told) {
       .text("line", told.line)
       .take();
 }
-
-}  // namespace
 
 net::HttpResponse page_file(std::string_view path) {
   if (path == "/page.css") return page::file(path, page_css());

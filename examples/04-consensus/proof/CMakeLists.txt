@@ -25,6 +25,8 @@ foreach(stage IN ITEMS 1-election 2-log 3-disk)
   target_link_libraries(raft_${stage}_sim PRIVATE raft_any_sim)
 endforeach()
 
+lab_program(raft_promises SOURCES any_main.cpp LINKS raft_child raft_any_sim)
+
 lab_test(raft_test SOURCES raft_test.cpp raft_snapshot_test.cpp raft_members_test.cpp kv_test.cpp
          operations_test.cpp LINKS raft_core)
 lab_test(raft_founding_test SOURCES founding_test.cpp LINKS raft_core)

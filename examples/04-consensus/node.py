@@ -1,0 +1,235 @@
+"""A Raft server: Figure 2 of "In Search of an Understandable Consensus Algorithm", with its names.
+
+raft_support.py defines the messages, calls the on_* handlers, and provides the timer, the network,
+the disk and the state machine. The numbered steps are those of `./lab exercise start raft`.
+"""
+
+from typing import Literal
+
+import raft_support as raft
+from raft_support import AppendEntries, AppendEntriesReply, Command, Entry, RequestVote, RequestVoteReply
+
+
+class Node(raft.Server):
+    def __init__(self, config: raft.Json, seed: int) -> None:
+        super().__init__(config, seed)
+        # Persistent state. log[0] is a sentinel, so the first real entry has index 1.
+        self.current_term = 0
+        self.voted_for: int | None = None
+        self.log = [Entry(0, raft.NO_OP)]
+        # Volatile state.
+        self.role: Literal["follower", "candidate", "leader"] = "follower"
+        self.commit_index = 0
+        self.last_applied = 0
+        self.votes: set[int] = set()
+        # Volatile state on leaders, for each peer.
+        self.next_index: dict[int, int] = {}
+        self.match_index: dict[int, int] = {}
+
+    def last_log_index(self) -> int:
+        return len(self.log) - 1
+
+    def on_start(self, saved: raft.Saved) -> None:
+        # Step 5: restore the persistent state.
+        self.current_term = saved.current_term
+        self.voted_for = saved.voted_for
+        self.log = saved.log
+
+        self.reset_election_timer()
+
+    # ---- Leader election (section 5.2) --------------------------------------------------------
+
+    def reset_election_timer(self) -> None:
+        """Postpones this server's next election."""
+        # Step 1: set the timer to a random time between one and two election timeouts.
+        self.set_timer(self.random_between(self.election_timeout_ms, 2 * self.election_timeout_ms))
+
+    def observe_term(self, term: int) -> None:
+        """Called with the term of every request and every reply."""
+        if term <= self.current_term:
+            return
+        # Step 1: become a follower in the new term. A deposed leader needs an election timer again.
+        if self.role == "leader":
+            self.reset_election_timer()
+        self.role = "follower"
+        self.current_term = term
+        self.voted_for = None
+
+        # Step 5: save what changed.
+        self.save_term_and_vote(self.current_term, self.voted_for)
+
+    def on_timeout(self) -> None:
+        """The timer has expired. It stays off until it is set again."""
+        # Step 1: a leader sends heartbeats; any other server starts an election.
+        if self.role == "leader":
+            self.send_heartbeats()
+        else:
+            self.start_election()
+
+    def start_election(self) -> None:
+        """Runs again if the election times out without a winner."""
+        # Step 1: become a candidate in the next term, vote for yourself and ask every peer.
+        self.role = "candidate"
+        self.current_term += 1
+        self.voted_for = self.id
+        self.votes = set()
+        self.reset_election_timer()
+        for peer in self.peers:
+            self.send(peer, RequestVote(self.current_term, self.last_log_index(), self.log[-1].term))
+        self.count_vote(self.id)
+
+        # Step 5: save what changed.
+        self.save_term_and_vote(self.current_term, self.voted_for)
+
+    def on_request_vote(self, sender: int, request: RequestVote) -> None:
+        self.observe_term(request.term)
+        # Step 1: reply. Grant one vote per term at most, and only if is_log_up_to_date().
+        can_vote = request.term == self.current_term and self.voted_for in (None, sender)
+        granted = can_vote and self.is_log_up_to_date(request)
+        if granted:
+            self.voted_for = sender
+            self.reset_election_timer()
+        self.send(sender, RequestVoteReply(self.current_term, granted))
+
+        # Step 5: save a vote that you granted.
+        if granted:
+            self.save_term_and_vote(self.current_term, self.voted_for)
+
+    def is_log_up_to_date(self, candidate: RequestVote) -> bool:
+        """The election restriction (section 5.4.1)."""
+        # Step 2: return False if the candidate's log is behind ours.
+        if (candidate.last_log_term, candidate.last_log_index) < (self.log[-1].term, self.last_log_index()):
+            return False
+
+        return True
+
+    def on_request_vote_reply(self, sender: int, reply: RequestVoteReply) -> None:
+        self.observe_term(reply.term)
+        # Step 1: count the vote if it was granted in the election that is still running.
+        if self.role == "candidate" and reply.term == self.current_term and reply.vote_granted:
+            self.count_vote(sender)
+
+    def count_vote(self, voter: int) -> None:
+        """The network may deliver a vote twice."""
+        # Step 1: become the leader once a majority has voted for you.
+        self.votes.add(voter)
+        if len(self.votes) >= self.majority:
+            self.become_leader()
+
+    def become_leader(self) -> None:
+        self.role = "leader"
+        # Step 3: initialize next_index and match_index.
+        for peer in self.peers:
+            self.next_index[peer] = self.last_log_index() + 1
+            self.match_index[peer] = 0
+
+        # Step 4: append a no-op, so that entries of earlier terms commit without waiting for a client.
+        self.put_entry(self.last_log_index() + 1, Entry(self.current_term, raft.NO_OP))
+
+        self.send_heartbeats()
+
+    def send_heartbeats(self) -> None:
+        """Heartbeats prevent elections, and they retry entries that were lost."""
+        # Step 1: call send_append_entries() for every peer, and set the timer for the next round.
+        for peer in self.peers:
+            self.send_append_entries(peer)
+        self.set_timer(self.heartbeat_ms)
+
+    # ---- Log replication (section 5.3) --------------------------------------------------------
+
+    def on_append_entries(self, sender: int, request: AppendEntries) -> None:
+        self.observe_term(request.term)
+        # Step 1: reject a leader of an earlier term. Otherwise follow it and postpone the election.
+        if request.term < self.current_term:
+            self.send(sender, AppendEntriesReply(self.current_term, success=False))
+            return
+        self.role = "follower"
+        self.reset_election_timer()
+
+        # Step 2: reject the request unless our entry at prev_log_index has prev_log_term.
+        index = request.prev_log_index
+        if index > self.last_log_index() or self.log[index].term != request.prev_log_term:
+            conflict_index = min(index, self.last_log_index() + 1)
+            self.send(sender, AppendEntriesReply(self.current_term, success=False, conflict_index=conflict_index))
+            return
+
+        # Step 2: call put_entry() for each entry that is new or conflicts with ours, then acknowledge.
+        for entry in request.entries:
+            index += 1
+            if index > self.last_log_index() or self.log[index].term != entry.term:
+                self.put_entry(index, entry)
+        self.send(sender, AppendEntriesReply(self.current_term, success=True, match_index=index))
+
+        # Step 4: commit what the leader has committed, as far as this request has verified our log.
+        self.commit_up_to(min(request.leader_commit, index))
+
+    def put_entry(self, index: int, entry: Entry) -> None:
+        """The only place where the log changes, on followers and on the leader."""
+        # Step 2: delete the entries from `index` on, and append this one.
+        del self.log[index:]
+        self.log.append(entry)
+
+        # Step 5: save what changed.
+        self.save_log(index, [entry])
+
+    def on_client_request(self, command: Command) -> bool:
+        """Returns whether the command was accepted. Its client gets a reply when it is applied."""
+        # Step 3: a leader appends the command, sends it to the peers that are up to date, and accepts.
+        if self.role == "leader":
+            self.put_entry(self.last_log_index() + 1, Entry(self.current_term, command))
+            for peer in self.peers:
+                if self.next_index[peer] == self.last_log_index():
+                    self.send_append_entries(peer)
+            self.advance_commit_index()  # a cluster of one has no replies to wait for
+            return True
+
+        return False
+
+    def send_append_entries(self, peer: int) -> None:
+        request = AppendEntries(self.current_term, leader_commit=self.commit_index)
+        # Step 3: add a batch() of entries from the peer's next_index, and identify the entry before them.
+        request.prev_log_index = self.next_index[peer] - 1
+        request.prev_log_term = self.log[request.prev_log_index].term
+        request.entries = self.batch(self.log, self.next_index[peer])
+
+        self.send(peer, request)
+
+    def on_append_entries_reply(self, sender: int, reply: AppendEntriesReply) -> None:
+        self.observe_term(reply.term)
+        # Step 3: record progress or back up, then send what is missing. Ignore late and duplicate replies.
+        if self.role != "leader" or reply.term != self.current_term:
+            return
+        if reply.success and reply.match_index > self.match_index[sender]:
+            self.match_index[sender] = reply.match_index
+            self.next_index[sender] = reply.match_index + 1
+        elif not reply.success and self.match_index[sender] < reply.conflict_index < self.next_index[sender]:
+            self.next_index[sender] = reply.conflict_index
+        else:
+            return
+        if self.next_index[sender] <= self.last_log_index():
+            self.send_append_entries(sender)
+
+        # Step 4: this reply may have completed a majority.
+        self.advance_commit_index()
+
+    # ---- Commit (sections 5.3 and 5.4.2) ------------------------------------------------------
+
+    def advance_commit_index(self) -> None:
+        """The leader's commit rule. Figure 8 shows why counting replicas is not enough."""
+        # Step 4: commit the highest index that a majority has, if its entry is from the current term.
+        replicated = sorted([self.last_log_index(), *self.match_index.values()], reverse=True)
+        index = replicated[self.majority - 1]
+        if self.log[index].term == self.current_term:
+            self.commit_up_to(index)
+
+    def commit_up_to(self, index: int) -> None:
+        """`index` may be lower than commit_index, which never decreases."""
+        # Step 4: raise commit_index, and apply() each newly committed command once, in order.
+        self.commit_index = max(self.commit_index, index)
+        while self.last_applied < self.commit_index:
+            self.last_applied += 1
+            self.apply(self.log[self.last_applied].command)
+
+
+if __name__ == "__main__":
+    raft.serve(Node)

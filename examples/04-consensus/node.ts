@@ -1,0 +1,254 @@
+// A Raft server: Figure 2 of "In Search of an Understandable Consensus Algorithm", with its names.
+//
+// raft_support.ts defines the messages, calls the on* handlers, and provides the timer, the network,
+// the disk and the state machine. The numbered steps are those of `./lab exercise start raft`.
+import * as raft from "./raft_support.ts";
+
+export class Node extends raft.Server {
+  // Persistent state. log[0] is a sentinel, so the first real entry has index 1.
+  currentTerm = 0;
+  votedFor: number | null = null;
+  log: raft.Entry[] = [{ term: 0, command: raft.NO_OP }];
+  // Volatile state.
+  role: "follower" | "candidate" | "leader" = "follower";
+  commitIndex = 0;
+  lastApplied = 0;
+  votes = new Set<number>();
+  // Volatile state on leaders, for each peer.
+  nextIndex: Record<number, number> = {};
+  matchIndex: Record<number, number> = {};
+
+  lastLogIndex(): number {
+    return this.log.length - 1;
+  }
+
+  onStart(saved: raft.Saved): void {
+    // Step 5: restore the persistent state.
+    this.currentTerm = saved.currentTerm;
+    this.votedFor = saved.votedFor;
+    this.log = saved.log;
+
+    this.resetElectionTimer();
+  }
+
+  // ---- Leader election (section 5.2) ------------------------------------------------------------
+
+  // Postpones this server's next election.
+  resetElectionTimer(): void {
+    // Step 1: set the timer to a random time between one and two election timeouts.
+    this.setTimer(this.randomBetween(this.electionTimeoutMs, 2 * this.electionTimeoutMs));
+  }
+
+  // Called with the term of every request and every reply.
+  observeTerm(term: number): void {
+    if (term <= this.currentTerm) return;
+    // Step 1: become a follower in the new term. A deposed leader needs an election timer again.
+    if (this.role === "leader") this.resetElectionTimer();
+    this.role = "follower";
+    this.currentTerm = term;
+    this.votedFor = null;
+
+    // Step 5: save what changed.
+    this.saveTermAndVote(this.currentTerm, this.votedFor);
+  }
+
+  // The timer has expired. It stays off until it is set again.
+  onTimeout(): void {
+    // Step 1: a leader sends heartbeats; any other server starts an election.
+    if (this.role === "leader") this.sendHeartbeats();
+    else this.startElection();
+  }
+
+  // Runs again if the election times out without a winner.
+  startElection(): void {
+    // Step 1: become a candidate in the next term, vote for yourself and ask every peer.
+    this.role = "candidate";
+    this.currentTerm += 1;
+    this.votedFor = this.id;
+    this.votes.clear();
+    this.resetElectionTimer();
+    const lastLogIndex = this.lastLogIndex();
+    const lastLogTerm = this.log[lastLogIndex].term;
+    for (const peer of this.peers) {
+      this.send(peer, { type: "RequestVote", term: this.currentTerm, lastLogIndex, lastLogTerm });
+    }
+    this.countVote(this.id);
+
+    // Step 5: save what changed.
+    this.saveTermAndVote(this.currentTerm, this.votedFor);
+  }
+
+  onRequestVote(sender: number, request: raft.RequestVote): void {
+    this.observeTerm(request.term);
+    // Step 1: reply. Grant one vote per term at most, and only if isLogUpToDate().
+    const canVote = request.term === this.currentTerm && (this.votedFor === null || this.votedFor === sender);
+    const voteGranted = canVote && this.isLogUpToDate(request);
+    if (voteGranted) {
+      this.votedFor = sender;
+      this.resetElectionTimer();
+    }
+    this.send(sender, { type: "RequestVoteReply", term: this.currentTerm, voteGranted });
+
+    // Step 5: save a vote that you granted.
+    if (voteGranted) this.saveTermAndVote(this.currentTerm, this.votedFor);
+  }
+
+  // The election restriction (section 5.4.1).
+  isLogUpToDate(candidate: raft.RequestVote): boolean {
+    // Step 2: return false if the candidate's log is behind ours.
+    const lastLogTerm = this.log[this.lastLogIndex()].term;
+    if (candidate.lastLogTerm < lastLogTerm) return false;
+    if (candidate.lastLogTerm === lastLogTerm && candidate.lastLogIndex < this.lastLogIndex()) return false;
+
+    return true;
+  }
+
+  onRequestVoteReply(sender: number, reply: raft.RequestVoteReply): void {
+    this.observeTerm(reply.term);
+    // Step 1: count the vote if it was granted in the election that is still running.
+    if (this.role === "candidate" && reply.term === this.currentTerm && reply.voteGranted) {
+      this.countVote(sender);
+    }
+  }
+
+  // The network may deliver a vote twice.
+  countVote(voter: number): void {
+    // Step 1: become the leader once a majority has voted for you.
+    this.votes.add(voter);
+    if (this.votes.size >= this.majority) this.becomeLeader();
+  }
+
+  becomeLeader(): void {
+    this.role = "leader";
+    // Step 3: initialize nextIndex and matchIndex.
+    for (const peer of this.peers) {
+      this.nextIndex[peer] = this.lastLogIndex() + 1;
+      this.matchIndex[peer] = 0;
+    }
+
+    // Step 4: append a no-op, so that entries of earlier terms commit without waiting for a client.
+    this.putEntry(this.lastLogIndex() + 1, { term: this.currentTerm, command: raft.NO_OP });
+
+    this.sendHeartbeats();
+  }
+
+  // Heartbeats prevent elections, and they retry entries that were lost.
+  sendHeartbeats(): void {
+    // Step 1: call sendAppendEntries() for every peer, and set the timer for the next round.
+    for (const peer of this.peers) this.sendAppendEntries(peer);
+    this.setTimer(this.heartbeatMs);
+  }
+
+  // ---- Log replication (section 5.3) ------------------------------------------------------------
+
+  onAppendEntries(sender: number, request: raft.AppendEntries): void {
+    this.observeTerm(request.term);
+    // Step 1: reject a leader of an earlier term. Otherwise follow it and postpone the election.
+    if (request.term < this.currentTerm) {
+      this.send(sender, { type: "AppendEntriesReply", term: this.currentTerm, success: false });
+      return;
+    }
+    this.role = "follower";
+    this.resetElectionTimer();
+
+    // Step 2: reject the request unless our entry at prevLogIndex has prevLogTerm.
+    let index = request.prevLogIndex;
+    if (this.log[index]?.term !== request.prevLogTerm) {
+      const conflictIndex = Math.min(index, this.lastLogIndex() + 1);
+      this.send(sender, { type: "AppendEntriesReply", term: this.currentTerm, success: false, conflictIndex });
+      return;
+    }
+
+    // Step 2: call putEntry() for each entry that is new or conflicts with ours, then acknowledge.
+    for (const entry of request.entries) {
+      index += 1;
+      if (this.log[index]?.term !== entry.term) this.putEntry(index, entry);
+    }
+    this.send(sender, { type: "AppendEntriesReply", term: this.currentTerm, success: true, matchIndex: index });
+
+    // Step 4: commit what the leader has committed, as far as this request has verified our log.
+    this.commitUpTo(Math.min(request.leaderCommit, index));
+  }
+
+  // The only place where the log changes, on followers and on the leader.
+  putEntry(index: number, entry: raft.Entry): void {
+    // Step 2: delete the entries from `index` on, and append this one.
+    this.log.splice(index);
+    this.log.push(entry);
+
+    // Step 5: save what changed.
+    this.saveLog(index, [entry]);
+  }
+
+  // Returns whether the command was accepted. Its client gets a reply when it is applied.
+  onClientRequest(command: raft.Command): boolean {
+    // Step 3: a leader appends the command, sends it to the peers that are up to date, and accepts.
+    if (this.role === "leader") {
+      this.putEntry(this.lastLogIndex() + 1, { term: this.currentTerm, command });
+      for (const peer of this.peers) {
+        if (this.nextIndex[peer] === this.lastLogIndex()) this.sendAppendEntries(peer);
+      }
+      this.advanceCommitIndex(); // a cluster of one has no replies to wait for
+      return true;
+    }
+
+    return false;
+  }
+
+  sendAppendEntries(peer: number): void {
+    const request: raft.AppendEntries = {
+      type: "AppendEntries",
+      term: this.currentTerm,
+      prevLogIndex: 0,
+      prevLogTerm: 0,
+      entries: [],
+      leaderCommit: this.commitIndex,
+    };
+    // Step 3: add a batch() of entries from the peer's nextIndex, and identify the entry before them.
+    request.prevLogIndex = this.nextIndex[peer] - 1;
+    request.prevLogTerm = this.log[request.prevLogIndex].term;
+    request.entries = this.batch(this.log, this.nextIndex[peer]);
+
+    this.send(peer, request);
+  }
+
+  onAppendEntriesReply(sender: number, reply: Required<raft.AppendEntriesReply>): void {
+    this.observeTerm(reply.term);
+    // Step 3: record progress or back up, then send what is missing. Ignore late and duplicate replies.
+    if (this.role !== "leader" || reply.term !== this.currentTerm) return;
+    if (reply.success) {
+      if (reply.matchIndex <= this.matchIndex[sender]) return;
+      this.matchIndex[sender] = reply.matchIndex;
+      this.nextIndex[sender] = reply.matchIndex + 1;
+    } else {
+      if (reply.conflictIndex <= this.matchIndex[sender] || reply.conflictIndex >= this.nextIndex[sender]) return;
+      this.nextIndex[sender] = reply.conflictIndex;
+    }
+    if (this.nextIndex[sender] <= this.lastLogIndex()) this.sendAppendEntries(sender);
+
+    // Step 4: this reply may have completed a majority.
+    this.advanceCommitIndex();
+  }
+
+  // ---- Commit (sections 5.3 and 5.4.2) ----------------------------------------------------------
+
+  // The leader's commit rule. Figure 8 shows why counting replicas is not enough.
+  advanceCommitIndex(): void {
+    // Step 4: commit the highest index that a majority has, if its entry is from the current term.
+    const replicated = [this.lastLogIndex(), ...Object.values(this.matchIndex)].sort((a, b) => b - a);
+    const index = replicated[this.majority - 1];
+    if (this.log[index].term === this.currentTerm) this.commitUpTo(index);
+  }
+
+  // `index` may be lower than commitIndex, which never decreases.
+  commitUpTo(index: number): void {
+    // Step 4: raise commitIndex, and apply() each newly committed command once, in order.
+    this.commitIndex = Math.max(this.commitIndex, index);
+    while (this.lastApplied < this.commitIndex) {
+      this.lastApplied += 1;
+      this.apply(this.log[this.lastApplied].command);
+    }
+  }
+}
+
+if (import.meta.main ?? true) await raft.serve(Node);

@@ -1,0 +1,76 @@
+#include "any_node.hpp"
+
+#include <optional>
+#include <utility>
+#include <variant>
+
+#include "api/answer.hpp"
+#include "child_raft.hpp"
+#include "front_end.hpp"
+#include "http.hpp"
+#include "messages_wire.hpp"
+#include "net/json_object.hpp"
+#include "net/program.hpp"
+
+namespace raft {
+
+namespace {
+
+bool is_supported(const Command& command) {
+  const auto* change = std::get_if<ClientRequest>(&command);
+  return change != nullptr ? !change->once : std::holds_alternative<ClientQuery>(command);
+}
+
+/// Parses requests and formats responses like Api, but takes the node's state from the Observer.
+class AnyApi : public Api {
+ public:
+  explicit AnyApi(const Config& config) : idle_(config, 0) {}
+
+  Asking command(const FrontEnd& node, const net::HttpRequest& request) const {
+    Asking parsed = Api::command(idle_, request);
+    if (parsed && is_supported(*parsed)) return parsed;
+    if (parsed) {
+      return std::unexpected(api::not_done(
+          400, wire::name_of(Refusal::invalid),
+          "A node started with --core or --mine only reads and writes keys: it has no sessions, "
+          "membership changes or leadership transfer. Nothing was changed."));
+    }
+    if (parsed.error().status != 200) return parsed;
+    const auto json = [](const std::string& body) {
+      return std::unexpected(net::json_response(200, body + "\n"));
+    };
+    if (request.path == "/cluster") return json(node.observer().cluster_json());
+    if (request.path == "/log") return json(node.observer().log_json());
+    return parsed;
+  }
+
+  net::HttpResponse response(const FrontEnd& node, const Asked& asked, const Result& result) const {
+    net::HttpResponse response = Api::response(idle_, asked, result);
+    if (const core::NodeId leader = node.observer().leader(); leader != core::NodeId{}) {
+      response.headers.push_back({"Raft-Leader", std::to_string(leader.value)});
+    }
+    return response;
+  }
+
+  std::string state(const FrontEnd& node) const {
+    return net::ObjectText().json("cluster", node.observer().cluster_json()).take();
+  }
+
+  std::optional<std::pair<std::string, std::string>> not_ready(const FrontEnd& node) const {
+    if (node.observer().leader() != core::NodeId{}) return {};
+    return {{"no_leader", "No leader is known."}};
+  }
+
+ private:
+  ToldRaft idle_;  // never started: Api needs a core to look at
+};
+
+}  // namespace
+
+int run_any_node(const std::string& core, const Config& config, const net::NodeOptions& options) {
+  net::log_info("the core is another process: " + core);
+  core::Any<Protocol>::use(child_maker({{.command = core}}));
+  return net::run_node<FrontEnd>(config, options, AnyApi(config));
+}
+
+}  // namespace raft

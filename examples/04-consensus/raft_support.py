@@ -1,0 +1,326 @@
+"""Everything around node.py that is not Raft: messages, the timer, the disk, clients and the key-value store.
+
+To write a node you need the messages and the public methods of Server. The rest translates them to
+the line protocol of src/reference/any-language.md.
+"""
+
+import base64
+import json
+import os
+import random
+import shlex
+import sys
+from abc import ABC, abstractmethod
+from collections import deque
+from dataclasses import dataclass, field
+from typing import Any
+
+Json = dict[str, Any]
+
+
+@dataclass(frozen=True, eq=False)
+class Command:
+    """A client's write or read. Raft stores it in the log and never looks inside."""
+
+    payload: Json
+
+
+NO_OP = Command({"type": "nothing"})
+
+
+@dataclass(frozen=True)
+class Entry:
+    term: int
+    command: Command
+
+
+@dataclass
+class RequestVote:
+    term: int
+    last_log_index: int
+    last_log_term: int
+
+
+@dataclass
+class RequestVoteReply:
+    term: int
+    vote_granted: bool
+
+
+@dataclass
+class AppendEntries:
+    term: int
+    prev_log_index: int = 0
+    prev_log_term: int = 0
+    entries: list[Entry] = field(default_factory=list)
+    leader_commit: int = 0
+
+
+@dataclass
+class AppendEntriesReply:
+    """Unlike the paper's RPC results, a reply is not paired with its request, so it carries an index."""
+
+    term: int
+    success: bool
+    match_index: int = 0  # on success: the logs match up to here
+    conflict_index: int = 0  # after a failed consistency check: resend from here
+
+
+Message = RequestVote | RequestVoteReply | AppendEntries | AppendEntriesReply
+
+
+@dataclass
+class Saved:
+    """The persistent state found on disk. `log` includes the sentinel at index 0."""
+
+    current_term: int
+    voted_for: int | None
+    log: list[Entry]
+
+
+class Server(ABC):
+    """The base class of a node. All output of a handler is held until everything saved so far is durable."""
+
+    def __init__(self, config: Json, seed: int) -> None:
+        self.id: int = config["self"]
+        self.peers: list[int] = [member["id"] for member in config["members"] if member["id"] != self.id]
+        self.majority = len(config["members"]) // 2 + 1
+        self.election_timeout_ms: int = config["election_timeout_ms"]
+        self.heartbeat_ms: int = config["heartbeat_ms"]
+        self._config = config
+        self._random = random.Random(seed)
+        self._store = _KeyValueStore(config["machine"])
+        self._now_us = 0
+        self._timer_us: int | None = None
+        self._clients: dict[Command, tuple[int, Json]] = {}  # deadline and request, oldest first
+        self._records: list[Json] = []  # saved in this step
+        self._output: list[tuple[str, Json]] = []  # sent in this step, with the list of `ready` it goes to
+        self._held: deque[tuple[int, str, Json]] = deque()  # output, and the write that it waits for
+        self._last_write = 0
+        self._last_durable = 0
+
+    @abstractmethod
+    def on_start(self, saved: Saved) -> None: ...
+    @abstractmethod
+    def on_timeout(self) -> None: ...
+    @abstractmethod
+    def on_request_vote(self, sender: int, request: RequestVote) -> None: ...
+    @abstractmethod
+    def on_request_vote_reply(self, sender: int, reply: RequestVoteReply) -> None: ...
+    @abstractmethod
+    def on_append_entries(self, sender: int, request: AppendEntries) -> None: ...
+    @abstractmethod
+    def on_append_entries_reply(self, sender: int, reply: AppendEntriesReply) -> None: ...
+    @abstractmethod
+    def on_client_request(self, command: Command) -> bool: ...
+
+    def set_timer(self, ms: float) -> None:
+        """Calls on_timeout() once, after `ms` milliseconds. Replaces the previous timer."""
+        self._timer_us = self._now_us + int(ms * 1000)
+
+    def random_between(self, low: int, high: int) -> int:
+        """Includes both ends. It depends only on the seed, so a simulation can be replayed."""
+        return self._random.randint(low, high)
+
+    def send(self, to: int, message: Message) -> None:
+        """The message may be lost, delayed, duplicated or reordered."""
+        self._output.append(("messages", {"to": to, "lane": "control", "message": _encode(message)}))
+
+    def batch(self, log: list[Entry], first: int) -> list[Entry]:
+        """The entries from index `first` on that fit in one message."""
+        entries = log[first : first + self._config["max_entries"]]
+        size = 0
+        for count, entry in enumerate(entries):
+            size += len(entry.command.payload.get("operation", {}).get("value", ""))
+            if count > 0 and size > self._config["max_message_bytes"]:
+                return entries[:count]
+        return entries
+
+    def apply(self, command: Command) -> None:
+        """Runs a committed command on the state machine, and replies if its client waits at this node."""
+        operation = command.payload.get("operation")
+        answer = self._store.write(operation) if operation else None
+        if command in self._clients:
+            _, request = self._clients.pop(command)
+            answer = answer or self._store.read(request["command"]["query"]["key"])
+            self._reply(request, type="executed", answer=answer)
+
+    def save_term_and_vote(self, term: int, voted_for: int | None) -> None:
+        self._records.append({"type": "term_and_vote", "current_term": str(term), "voted_for": voted_for or 0})
+
+    def save_log(self, first: int, entries: list[Entry]) -> None:
+        """Replaces the saved log from index `first` (1 or more) on with `entries`."""
+        if first < 1:
+            raise ValueError("save_log() starts at index 1 or later: the sentinel is not saved")
+        self._records.append({"type": "log_from", "first": str(first), "entries": _encode_entries(entries)})
+
+    # ---- The line protocol --------------------------------------------------------------------
+
+    def step(self, line: Json) -> Json:
+        """Maps one parsed input line to its answer. It does no I/O, so any host can call it."""
+        self._now_us = int(line["now"]["mono"])
+        ready: Json = {"writes": [], "loads": [], "messages": [], "replies": [], "pushes": [], "closes": []}
+        event = line["input"]
+        match event["type"]:
+            case "start":
+                ready["peers"] = [member for member in self._config["members"] if member["id"] != self.id]
+                self._last_write = self._last_durable = int(event["recovered"]["last_control"])
+                self.on_start(_recover(event["recovered"]["log"]))
+            case "receive":
+                self._receive(event["from"], event["message"])
+            case "request":
+                self._request(event)
+            case "persisted":
+                self._last_durable = int(event["seq"])
+            case "timeout":
+                self._expire()
+        self._flush(ready)
+        oldest_client = next((deadline for deadline, _ in self._clients.values()), None)
+        deadlines = [deadline for deadline in (self._timer_us, oldest_client) if deadline is not None]
+        return {"ready": ready, "next_timeout": str(min(deadlines))} if deadlines else {"ready": ready}
+
+    def _receive(self, sender: int, message: Json) -> None:
+        def number(name: str) -> int:
+            return int(message.get(name, 0))
+
+        term = number("term")
+        match message["type"]:
+            case "request_vote":
+                self.on_request_vote(sender, RequestVote(term, number("last_log_index"), number("last_log_term")))
+            case "voted":
+                self.on_request_vote_reply(sender, RequestVoteReply(term, message["granted"]))
+            case "append_entries":
+                previous = number("prev_log_index"), number("prev_log_term")
+                entries = _decode_entries(message["entries"])
+                self.on_append_entries(sender, AppendEntries(term, *previous, entries, number("leader_commit")))
+            case "appended" | "mismatch" | "stale" as kind:
+                reply = AppendEntriesReply(term, kind == "appended", number("match_index"), number("prev_log_index"))
+                self.on_append_entries_reply(sender, reply)
+
+    def _request(self, request: Json) -> None:
+        asked = request["command"]
+        if asked["type"] not in ("client_request", "client_query") or "once" in asked:
+            self._reply(request, type="refused", reason="invalid")
+        elif asked.get("consistency") == "stale":
+            self._reply(request, type="executed", answer=self._store.read(asked["query"]["key"]))
+        elif len(self._clients) >= self._config["max_waiting"]:
+            self._reply(request, type="refused", reason="too_busy")
+        else:
+            # A read is a no-op in the log: committing it proves that this node was still the leader.
+            is_write = "operation" in asked
+            command = Command({"type": "change", "operation": asked["operation"]} if is_write else NO_OP.payload)
+            self._clients[command] = (self._now_us + 1000 * self._config["request_timeout_ms"], request)
+            if not self.on_client_request(command) and self._clients.pop(command, None) is not None:
+                self._reply(request, type="refused", reason="no_leader")
+
+    def _reply(self, request: Json, **result: object) -> None:
+        reply = {"session": request["session"], "request": request["request"], "result": result}
+        self._output.append(("replies", reply))
+
+    def _expire(self) -> None:
+        for command, (deadline, request) in list(self._clients.items()):
+            if deadline <= self._now_us:
+                del self._clients[command]
+                self._reply(request, type="unknown")
+        if self._timer_us is not None and self._timer_us <= self._now_us:
+            self._timer_us = None
+            self.on_timeout()
+
+    def _flush(self, ready: Json) -> None:
+        if self._records:
+            self._last_write += 1
+            write = {"lane": "control", "seq": str(self._last_write), "kind": "log", "covers": "0"}
+            ready["writes"].append({**write, "records": self._records})
+        self._held.extend((self._last_write, name, item) for name, item in self._output)
+        self._records, self._output = [], []
+        while self._held and self._held[0][0] <= self._last_durable:
+            _, name, item = self._held.popleft()
+            ready[name].append(item)
+
+
+def _encode(message: Message) -> Json:
+    def wire(kind: str, **numbers: int) -> Json:
+        return {"type": kind, "term": str(message.term)} | {name: str(value) for name, value in numbers.items()}
+
+    match message:
+        case RequestVote(_, index, term):
+            return wire("request_vote", last_log_index=index, last_log_term=term) | {"transfer": False}
+        case RequestVoteReply(_, granted):
+            return wire("voted") | {"granted": bool(granted)}
+        case AppendEntries(_, index, term, entries, commit):
+            head = wire("append_entries", prev_log_index=index, prev_log_term=term, leader_commit=commit, round=0)
+            return head | {"entries": _encode_entries(entries)}
+    if message.success:
+        return wire("appended", match_index=message.match_index, round=0)
+    if message.conflict_index:
+        return wire("mismatch", prev_log_index=message.conflict_index, hint_index=0, hint_term=0, round=0)
+    return wire("stale")
+
+
+def _encode_entries(entries: list[Entry]) -> list[Json]:
+    return [{"term": str(entry.term), "payload": entry.command.payload} for entry in entries]
+
+
+def _decode_entries(entries: list[Json]) -> list[Entry]:
+    return [Entry(int(entry["term"]), Command(entry["payload"])) for entry in entries]
+
+
+def _recover(writes: list[Json]) -> Saved:
+    saved = Saved(0, None, [Entry(0, NO_OP)])
+    for write in writes:
+        for record in write["records"]:
+            if record["type"] == "term_and_vote":
+                saved.current_term, saved.voted_for = int(record["current_term"]), record["voted_for"] or None
+            else:
+                saved.log[int(record["first"]) :] = _decode_entries(record["entries"])
+    return saved
+
+
+class _KeyValueStore:
+    """The replicated state machine. It gives the same answers as core/kv.cpp."""
+
+    def __init__(self, limits: Json) -> None:
+        self.limits = limits
+        self.values: dict[str, tuple[bytes, int]] = {}  # value and version
+        self.version = 0
+        self.size = 0
+
+    def read(self, key: str) -> Json:
+        if key not in self.values:
+            return {"type": "missing"}
+        value, version = self.values[key]
+        return {"type": "found", "value": base64.b64encode(value).decode(), "version": str(version)}
+
+    def write(self, operation: Json) -> Json:
+        key = operation["key"]
+        old, version = self.values.get(key, (b"", 0))
+        if int(operation.get("expected", version)) != version:
+            return {"type": "conflict", "version": str(version)}
+        size = self.size - (len(key.encode()) + len(old) if version else 0)
+        if operation["type"] == "delete":
+            if self.values.pop(key, None):
+                self.size, self.version = size, self.version + 1
+            return {"type": "missing"}
+        value = (old if operation["type"] == "append" else b"") + base64.b64decode(operation["value"])
+        size += len(key.encode()) + len(value)
+        if len(value) > self.limits["max_value_bytes"] or size > int(self.limits["max_stored_bytes"]):
+            return {"type": "too_large"}
+        self.size, self.version = size, self.version + 1
+        self.values[key] = (value, self.version)
+        return {"type": "stored", "version": str(self.version)}
+
+
+def serve(node_class: type[Server]) -> None:
+    """Answers the host's lines on standard input. In a terminal, prints how to start a host instead."""
+    if sys.stdin.isatty() or len(sys.argv) > 1:
+        core = shlex.quote(shlex.join(["python3", os.path.relpath(sys.argv[0])]))
+        print("This is the core of a Raft node. Run five of them, or check it in the simulator:")
+        print(f"  ./lab up consensus --core {core}\n  ./lab sim consensus --core {core} --seeds 0..19")
+        return
+    answers, sys.stdout = sys.stdout, sys.stderr  # print() in a handler must not corrupt the protocol
+    for text in sys.stdin.buffer:
+        line = json.loads(text)
+        if "config" in line:  # the first line, and the first after each crash
+            node = node_class(line["config"], int(line["seed"]))
+        answers.write(json.dumps(node.step(line)) + "\n")
+        answers.flush()

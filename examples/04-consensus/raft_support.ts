@@ -1,0 +1,345 @@
+// Everything around node.ts that is not Raft: messages, the timer, the disk, clients and the key-value store.
+//
+// To write a node you need the messages and the public methods of Server. The rest translates them to
+// the line protocol of src/reference/any-language.md.
+
+/** A client's write or read. Raft stores it in the log and never looks inside. */
+export type Command = { readonly type: "nothing" | "change"; readonly operation?: Operation };
+export const NO_OP: Command = { type: "nothing" };
+
+export type Entry = { readonly term: number; readonly command: Command };
+
+export type RequestVote = { type: "RequestVote"; term: number; lastLogIndex: number; lastLogTerm: number };
+export type RequestVoteReply = { type: "RequestVoteReply"; term: number; voteGranted: boolean };
+
+export type AppendEntries = {
+  type: "AppendEntries";
+  term: number;
+  prevLogIndex: number;
+  prevLogTerm: number;
+  entries: Entry[];
+  leaderCommit: number;
+};
+
+/** Unlike the paper's RPC results, a reply is not paired with its request, so it carries an index. */
+export type AppendEntriesReply = {
+  type: "AppendEntriesReply";
+  term: number;
+  success: boolean;
+  matchIndex?: number; // on success: the logs match up to here
+  conflictIndex?: number; // after a failed consistency check: resend from here
+};
+
+export type Message = RequestVote | RequestVoteReply | AppendEntries | AppendEntriesReply;
+
+/** The persistent state found on disk. `log` includes the sentinel at index 0. */
+export type Saved = { currentTerm: number; votedFor: number | null; log: Entry[] };
+
+/** The base class of a node. All output of a handler is held until everything saved so far is durable. */
+export abstract class Server {
+  readonly id: number;
+  readonly peers: number[];
+  readonly majority: number;
+  readonly electionTimeoutMs: number;
+  readonly heartbeatMs: number;
+  #config: Config;
+  #random: bigint;
+  #store: KeyValueStore;
+  #nowUs = 0;
+  #timerUs = Infinity;
+  #clients = new Map<Command, { deadlineUs: number; request: Request }>(); // oldest first
+  #records: DiskRecord[] = []; // saved in this step
+  #output: Output[] = []; // sent in this step
+  #held: (Output & { afterWrite: number })[] = [];
+  #lastWrite = 0;
+  #lastDurable = 0;
+
+  constructor(config: Config, seed: bigint) {
+    this.id = config.self;
+    this.peers = config.members.map(({ id }) => id).filter((id) => id !== this.id);
+    this.majority = Math.floor(config.members.length / 2) + 1;
+    this.electionTimeoutMs = config.election_timeout_ms;
+    this.heartbeatMs = config.heartbeat_ms;
+    this.#config = config;
+    this.#random = seed;
+    this.#store = new KeyValueStore(config.machine);
+  }
+
+  abstract onStart(saved: Saved): void;
+  abstract onTimeout(): void;
+  abstract onRequestVote(sender: number, request: RequestVote): void;
+  abstract onRequestVoteReply(sender: number, reply: RequestVoteReply): void;
+  abstract onAppendEntries(sender: number, request: AppendEntries): void;
+  abstract onAppendEntriesReply(sender: number, reply: Required<AppendEntriesReply>): void;
+  abstract onClientRequest(command: Command): boolean;
+
+  /** Calls onTimeout() once, after `ms` milliseconds. Replaces the previous timer. */
+  setTimer(ms: number): void {
+    this.#timerUs = this.#nowUs + Math.round(ms * 1000);
+  }
+
+  /** Includes both ends. It depends only on the seed, so a simulation can be replayed. */
+  randomBetween(low: number, high: number): number {
+    this.#random = BigInt.asUintN(64, this.#random * 6364136223846793005n + 1442695040888963407n); // Knuth's LCG
+    return low + (Number(this.#random >> 32n) % (high - low + 1));
+  }
+
+  /** The message may be lost, delayed, duplicated or reordered. */
+  send(to: number, message: Message): void {
+    this.#output.push({ list: "messages", item: { to, lane: "control", message: encode(message) } });
+  }
+
+  /** The entries from index `first` on that fit in one message. */
+  batch(log: Entry[], first: number): Entry[] {
+    let size = 0;
+    return log.slice(first, first + this.#config.max_entries).filter((entry, count) => {
+      size += entry.command.operation?.value?.length ?? 0;
+      return count === 0 || size <= this.#config.max_message_bytes;
+    });
+  }
+
+  /** Runs a committed command on the state machine, and replies if its client waits at this node. */
+  apply(command: Command): void {
+    const written = command.operation && this.#store.write(command.operation);
+    const request = this.#clients.get(command)?.request;
+    if (!request) return;
+    this.#clients.delete(command);
+    const { query } = request.command;
+    this.#reply(request, { type: "executed", answer: query ? this.#store.read(query.key) : written });
+  }
+
+  saveTermAndVote(term: number, votedFor: number | null): void {
+    this.#records.push({ type: "term_and_vote", current_term: String(term), voted_for: votedFor ?? 0 });
+  }
+
+  /** Replaces the saved log from index `first` (1 or more) on with `entries`. */
+  saveLog(first: number, entries: Entry[]): void {
+    if (first < 1) throw new RangeError("saveLog() starts at index 1 or later: the sentinel is not saved");
+    this.#records.push({ type: "log_from", first: String(first), entries: entries.map(encodeEntry) });
+  }
+
+  // ---- The line protocol ------------------------------------------------------------------------
+
+  /** Maps one parsed input line to its answer. It does no I/O, so any host can call it. */
+  step({ now, input }: Line): object {
+    this.#nowUs = Number(now.mono);
+    const ready: Ready = { writes: [], loads: [], messages: [], replies: [], pushes: [], closes: [] };
+    if (input.type === "start") {
+      ready.peers = this.#config.members.filter(({ id }) => id !== this.id);
+      this.#lastWrite = this.#lastDurable = Number(input.recovered.last_control);
+      this.onStart(recover(input.recovered.log.flatMap(({ records }) => records)));
+    } else if (input.type === "receive") this.#receive(input.from, input.message);
+    else if (input.type === "request") this.#request(input);
+    else if (input.type === "persisted") this.#lastDurable = Number(input.seq);
+    else if (input.type === "timeout") this.#expire();
+    this.#flush(ready);
+    const [oldestClient] = this.#clients.values();
+    const deadlineUs = Math.min(this.#timerUs, oldestClient?.deadlineUs ?? Infinity);
+    return deadlineUs === Infinity ? { ready } : { ready, next_timeout: String(deadlineUs) };
+  }
+
+  #receive(sender: number, message: WireMessage): void {
+    const number = (name: string) => Number(message[name] ?? 0);
+    const term = number("term");
+    if (message.type === "request_vote") {
+      const last = { lastLogIndex: number("last_log_index"), lastLogTerm: number("last_log_term") };
+      this.onRequestVote(sender, { type: "RequestVote", term, ...last });
+    } else if (message.type === "voted") {
+      this.onRequestVoteReply(sender, { type: "RequestVoteReply", term, voteGranted: message.granted === true });
+    } else if (message.type === "append_entries") {
+      this.onAppendEntries(sender, {
+        type: "AppendEntries",
+        term,
+        prevLogIndex: number("prev_log_index"),
+        prevLogTerm: number("prev_log_term"),
+        entries: (message.entries ?? []).map(decodeEntry),
+        leaderCommit: number("leader_commit"),
+      });
+    } else if (["appended", "mismatch", "stale"].includes(message.type)) {
+      this.onAppendEntriesReply(sender, {
+        type: "AppendEntriesReply",
+        term,
+        success: message.type === "appended",
+        matchIndex: number("match_index"),
+        conflictIndex: number("prev_log_index"),
+      });
+    }
+  }
+
+  #request(request: Request): void {
+    const { operation, query, consistency, once } = request.command;
+    if (!(operation || query) || once) {
+      this.#reply(request, { type: "refused", reason: "invalid" });
+    } else if (query && consistency === "stale") {
+      this.#reply(request, { type: "executed", answer: this.#store.read(query.key) });
+    } else if (this.#clients.size >= this.#config.max_waiting) {
+      this.#reply(request, { type: "refused", reason: "too_busy" });
+    } else {
+      // A read is a no-op in the log: committing it proves that this node was still the leader.
+      const command: Command = operation ? { type: "change", operation } : { ...NO_OP };
+      this.#clients.set(command, { deadlineUs: this.#nowUs + 1000 * this.#config.request_timeout_ms, request });
+      if (!this.onClientRequest(command) && this.#clients.delete(command)) {
+        this.#reply(request, { type: "refused", reason: "no_leader" });
+      }
+    }
+  }
+
+  #reply({ session, request }: Request, result: object): void {
+    this.#output.push({ list: "replies", item: { session, request, result } });
+  }
+
+  #expire(): void {
+    for (const [command, { deadlineUs, request }] of this.#clients) {
+      if (deadlineUs > this.#nowUs) break;
+      this.#clients.delete(command);
+      this.#reply(request, { type: "unknown" });
+    }
+    if (this.#timerUs > this.#nowUs) return;
+    this.#timerUs = Infinity;
+    this.onTimeout();
+  }
+
+  #flush(ready: Ready): void {
+    if (this.#records.length > 0) {
+      const seq = String(++this.#lastWrite);
+      ready.writes.push({ lane: "control", seq, kind: "log", covers: "0", records: this.#records.splice(0) });
+    }
+    for (const output of this.#output.splice(0)) this.#held.push({ ...output, afterWrite: this.#lastWrite });
+    while (this.#held.length > 0 && this.#held[0].afterWrite <= this.#lastDurable) {
+      ready[this.#held[0].list].push(this.#held[0].item);
+      this.#held.shift();
+    }
+  }
+}
+
+// On the wire, 64-bit integers are strings of digits and values are base64.
+type Limits = { max_value_bytes: number; max_stored_bytes: string };
+type Config = {
+  self: number;
+  members: { id: number }[];
+  election_timeout_ms: number;
+  heartbeat_ms: number;
+  request_timeout_ms: number;
+  max_entries: number;
+  max_message_bytes: number;
+  max_waiting: number;
+  machine: Limits;
+};
+type Operation = { type: "put" | "append" | "delete"; key: string; value?: string; expected?: string };
+type WireEntry = { term: string; payload: Command };
+type WireMessage = { type: string; entries?: WireEntry[]; [field: string]: unknown };
+type DiskRecord =
+  | { type: "term_and_vote"; current_term: string; voted_for: number }
+  | { type: "log_from"; first: string; entries: WireEntry[] };
+type Request = {
+  type: "request";
+  session: string;
+  request: string;
+  command: { operation?: Operation; query?: { key: string }; consistency?: string; once?: object };
+};
+type Input =
+  | { type: "start"; recovered: { last_control: string; log: { records: DiskRecord[] }[] } }
+  | { type: "receive"; from: number; message: WireMessage }
+  | { type: "persisted"; seq: string }
+  | { type: "timeout" }
+  | Request;
+type Line = { now: { mono: string }; config?: Config; seed?: string; input: Input };
+type Ready = Record<string, object[]>;
+type Output = { list: "messages" | "replies"; item: object };
+
+const encodeEntry = ({ term, command }: Entry): WireEntry => ({ term: String(term), payload: command });
+const decodeEntry = ({ term, payload }: WireEntry): Entry => ({ term: Number(term), command: payload });
+
+function encode(message: Message): WireMessage {
+  const wire = (type: string, numbers: Record<string, number>, rest: object = {}): WireMessage => {
+    const strings = Object.entries(numbers).map(([name, value]) => [name, String(value)]);
+    return { type, term: String(message.term), ...Object.fromEntries(strings), ...rest };
+  };
+  switch (message.type) {
+    case "RequestVote": {
+      const last = { last_log_index: message.lastLogIndex, last_log_term: message.lastLogTerm };
+      return wire("request_vote", last, { transfer: false });
+    }
+    case "RequestVoteReply":
+      return wire("voted", {}, { granted: message.voteGranted });
+    case "AppendEntries": {
+      const previous = { prev_log_index: message.prevLogIndex, prev_log_term: message.prevLogTerm };
+      const entries = message.entries.map(encodeEntry);
+      return wire("append_entries", { ...previous, leader_commit: message.leaderCommit, round: 0 }, { entries });
+    }
+    case "AppendEntriesReply":
+      if (message.success) return wire("appended", { match_index: message.matchIndex ?? 0, round: 0 });
+      if (!message.conflictIndex) return wire("stale", {});
+      return wire("mismatch", { prev_log_index: message.conflictIndex, hint_index: 0, hint_term: 0, round: 0 });
+    default: // Node runs TypeScript without checking it
+      throw new TypeError(`send() needs a message with a type such as "RequestVote": ${JSON.stringify(message)}`);
+  }
+}
+
+function recover(records: DiskRecord[]): Saved {
+  const saved: Saved = { currentTerm: 0, votedFor: null, log: [{ term: 0, command: NO_OP }] };
+  for (const record of records) {
+    if (record.type === "term_and_vote") {
+      saved.currentTerm = Number(record.current_term);
+      saved.votedFor = record.voted_for || null;
+    } else {
+      saved.log.splice(Number(record.first), Infinity, ...record.entries.map(decodeEntry));
+    }
+  }
+  return saved;
+}
+
+/** The replicated state machine. It gives the same answers as core/kv.cpp. */
+class KeyValueStore {
+  #limits: Limits;
+  #values = new Map<string, { bytes: string; version: number }>(); // one character per byte
+  #version = 0;
+  #size = 0;
+
+  constructor(limits: Limits) {
+    this.#limits = limits;
+  }
+
+  read(key: string): object {
+    const found = this.#values.get(key);
+    return found ? { type: "found", value: btoa(found.bytes), version: String(found.version) } : { type: "missing" };
+  }
+
+  write({ type, key, value = "", expected }: Operation): object {
+    const old = this.#values.get(key) ?? { bytes: "", version: 0 };
+    if (Number(expected ?? old.version) !== old.version) return { type: "conflict", version: String(old.version) };
+    const keySize = new TextEncoder().encode(key).length;
+    const sizeOfOthers = this.#size - (old.version ? keySize + old.bytes.length : 0);
+    if (type === "delete") {
+      if (this.#values.delete(key)) this.#version += 1;
+      this.#size = sizeOfOthers;
+      return { type: "missing" };
+    }
+    const bytes = (type === "append" ? old.bytes : "") + atob(value);
+    const size = sizeOfOthers + keySize + bytes.length;
+    if (bytes.length > this.#limits.max_value_bytes || size > Number(this.#limits.max_stored_bytes)) {
+      return { type: "too_large" };
+    }
+    this.#size = size;
+    this.#values.set(key, { bytes, version: ++this.#version });
+    return { type: "stored", version: String(this.#version) };
+  }
+}
+
+/** Answers the host's lines on standard input. In a terminal, prints how to start a host instead. */
+export async function serve(NodeClass: new (config: Config, seed: bigint) => Server): Promise<void> {
+  if (process.stdin.isTTY || process.argv.length > 2) {
+    const core = `'node ${process.getBuiltinModule("node:path").relative(".", process.argv[1])}'`;
+    console.log("This is the core of a Raft node. Run five of them, or check it in the simulator:");
+    console.log(`  ./lab up consensus --core ${core}\n  ./lab sim consensus --core ${core} --seeds 0..19`);
+    return;
+  }
+  console.log = console.error; // console.log() in a handler must not corrupt the protocol
+  let node: Server | undefined;
+  for await (const text of process.getBuiltinModule("node:readline").createInterface({ input: process.stdin })) {
+    const line: Line = JSON.parse(text);
+    // The first line, and the first after each crash.
+    if (line.config) node = new NodeClass(line.config, BigInt(line.seed ?? 0));
+    process.stdout.write(`${JSON.stringify(node?.step(line))}\n`);
+  }
+}

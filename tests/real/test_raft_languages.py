@@ -1,0 +1,132 @@
+"""Raft in Python and TypeScript: on real nodes, under torture, and from a terminal."""
+
+import os
+import pty
+import shlex
+import shutil
+import subprocess
+import sys
+import unittest
+from pathlib import Path
+from urllib.parse import quote
+
+import test_torture
+from clustertest import NODE, ClusterTest
+from realtest import RealTest, wait_for
+from test_other_clients import find_node
+
+EXAMPLE = Path(__file__).resolve().parents[2] / "examples/04-consensus"
+STABLE_LEADER = ("--election-timeout-ms", 2000)
+
+
+def python(folder=EXAMPLE):
+    return shlex.join([sys.executable, "-B", str(folder / "node.py")])
+
+
+def typescript():
+    return shlex.join([str(find_node()), str(EXAMPLE / "node.ts")])
+
+
+class InPython(ClusterTest):
+    core = staticmethod(python)
+
+    def start_cluster(self, *flags):
+        cluster = self.cluster(3, "--core", self.core(), *STABLE_LEADER, *flags)
+        leader = cluster.wait_for_leader()
+        return cluster, leader, next(node for node in cluster.nodes() if node is not leader)
+
+    def test_a_follower_serves_every_operation_and_the_dashboard(self):
+        cluster, _, node = self.start_cluster()
+        key, value = quote("caf\u00e9\u2028\u2014\u2029"), bytes(range(256))
+        cluster.put_until_done(node, key, value)
+        status, headers, _ = node.ask("POST", f"/kv/{key}/append", b"!")
+        self.assertEqual((status, node.get(key)), (204, value + b"!"))
+        self.assertEqual(headers["Raft-Leader"], str(cluster.leader()))
+        self.assertEqual(node.put(key, b"", {"If-None-Match": "*"})[0], 412)
+        self.assertEqual(node.put(key, b"", {"If-Match": headers["ETag"]})[0], 204)
+        self.assertEqual(node.get(key), b"")
+        self.assertEqual(node.ask("DELETE", f"/kv/{key}")[0], 204)
+        self.assertEqual(node.get(key), 404)
+
+        cluster.put_until_done(node, "alps", b"lake")
+        wait_for(lambda: node.get_once("alps", "?consistency=stale") == b"lake", "the follower to apply it")
+        [*_, entry] = [one for one in node.ask_json("GET", "/log")["entries"] if one["change"] == "alps = lake"]
+        wait_for(lambda: node.cluster()["commit_index"] >= entry["index"], "the dashboard to show the commit")
+        self.assertIn(b"<lab-picture", node.ask("GET", "/")[2])
+
+        for path, headers in (("/sessions", {}), ("/kv/a/append", {"Raft-Session": "1", "Raft-Sequence": "1"})):
+            status, _, body = node.ask("POST", path, None, headers)
+            self.assertEqual(status, 400)
+            self.assertIn(b"it has no sessions", body)
+
+    def test_writes_survive_failover_and_a_power_failure(self):
+        cluster, leader, follower = self.start_cluster("--lose-unsynced", "--lab")
+        cluster.put_until_done(leader, "first", b"1")
+        cluster.kill(leader.number)
+        cluster.put_until_done(follower, "second", b"2")
+        cluster.kill_all()
+        for number in cluster.numbers:
+            cluster.start(number)
+        for node in cluster.nodes():
+            self.assertEqual((node.get("first"), node.get("second")), (b"1", b"2"))
+
+    def test_a_leader_without_a_majority_times_requests_out(self):
+        cluster, leader, _ = self.start_cluster("--request-timeout-ms", 200)
+        for number in set(cluster.numbers) - {leader.number}:
+            cluster.kill(number)
+        self.assertEqual(leader.put("key", b"1")[2], "unknown")
+        self.assertEqual(leader.get_once("key"), 503)
+
+    def test_in_a_terminal_it_prints_how_to_start_it(self):
+        ends = pty.openpty()
+        for end in ends:
+            self.addCleanup(os.close, end)
+        output = subprocess.check_output(shlex.split(self.core()), stdin=ends[1], cwd=EXAMPLE.parents[1], text=True)
+        self.assertRegex(output, r"\./lab up consensus --core '\w+ examples/04-consensus/node\.(py|ts)'")
+
+
+class InTypeScript(InPython):
+    core = staticmethod(typescript)
+
+
+class Flags(RealTest):
+    def test_a_core_needs_peers(self):
+        status, output = self.run_to_end(NODE, "--id", 1, "--core", python())
+        self.assertNotEqual(status, 0)
+        self.assertIn("--core needs two or more nodes", output)
+
+
+class Torture(test_torture.TortureTest):
+    system = "consensus"
+
+    def test_both_languages_survive_a_round(self):
+        for core, seed in ((python(), 4), (typescript(), 3)):
+            with self.subTest(core):
+                status, output = self.torture("--rounds", 1, "--seed", seed, "--core", core)
+                self.assertEqual(status, 0, output)
+                self.assertRegex(output, r"good: [1-9][\d,]* answered")
+
+    def test_a_wrong_core_is_caught_and_named_in_the_command_that_repeats_it(self):
+        shutil.copy(EXAMPLE / "raft_support.py", self.folder)
+        apply = "self.apply(self.log[self.last_applied].command)"
+        (self.folder / "node.py").write_text((EXAMPLE / "node.py").read_text().replace(apply, f"{apply}; {apply}"))
+        plan = self.plan(test_torture.SHORT_PLAN.replace(" sessions=1", " sessions=0"))
+        status, output = self.torture("--rounds", 1, "--plan", plan, "--core", python(self.folder))
+        self.assertEqual(status, 1, output)
+        self.assertRegex(output, "(?m)^linearizable: ")
+        self.assertRegex(output, r"again: \./lab torture consensus --plan \S+ --core '.*node\.py")
+
+
+class StoreTorture(test_torture.TortureTest):
+    system = "store"
+
+    def test_it_takes_a_core_too(self):
+        plan, core = self.plan(test_torture.STORE_PLAN), python(EXAMPLE.with_name("02-store"))
+        status, output = self.torture("--rounds", 1, "--plan", plan, "--core", core, "--keep")
+        self.assertEqual(status, 0, output)
+        [log] = self.folder.glob("torture-*/round-1/node-1.log")
+        self.assertIn(core, log.read_text())
+
+
+if __name__ == "__main__":
+    unittest.main()

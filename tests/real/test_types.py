@@ -42,7 +42,8 @@ class Types(unittest.TestCase):
         system = stages.read_system("queue", language)
         begun = [exercise.starter() for exercise in read_exercises(language).values()]
         self.assertTrue(system.stages and begun)
-        for files in [stage.files for stage in system.stages] + begun:
+        steps = stages.read_system("raft", language).stages[1:]
+        for files in [stage.files for stage in system.stages + steps] + begun:
             with tempfile.TemporaryDirectory(dir=ROOT / ".lab") as folder:
                 for name, text in files.items():
                     (Path(folder) / name).write_text(text)
@@ -53,13 +54,13 @@ class Types(unittest.TestCase):
         for file in [STORE / "node.py", STORE / "client.py", CHAT / "server.py", CHAT / "client.py"]:
             self.assertEqual(self.mypy(file), "")
         for folder in self.unpacked("python"):
-            self.assertEqual(self.mypy(folder / "queue.py"), "")
+            self.assertEqual(self.mypy(folder), "")
 
     def test_what_is_in_typescript_has_the_types_that_it_says(self):
         files = [file for system in (QUEUE, STORE, CHAT) for file in system.glob("*.ts")]
         self.assertEqual(self.tsc(*files), "")
         for folder in self.unpacked("typescript"):
-            self.assertEqual(self.tsc(folder / "queue.ts"), "")
+            self.assertEqual(self.tsc(*folder.glob("*.ts")), "")
 
     def test_the_live_pages_have_the_types_that_they_say(self):
         page = next(QUEUE.rglob("page/page.js")).parent

@@ -44,10 +44,12 @@ def try_answer(exercise: Exercise) -> int:
         return mine.DOES_NOT_BUILD
     folder = commands.MINE / exercise.name
     tests_pass = try_tests(tests_of(exercise, exercise.name, core), folder, is_compiled=not core)
+    if exercise.step and not tests_pass:  # they already explain the mistake, and much sooner
+        return NOT_KEPT
     promises = len(exercise.solution.keeps)
     simulator, seeds = compiled_simulator(exercise.name, exercise.solution), SEEDS
     if core:
-        simulator, seeds = build.with_core(judge, core), PROCESS_SEEDS
+        simulator, seeds = build.with_core(judge, core), exercise.system.process_seeds or PROCESS_SEEDS
     verdict = run_seeds(simulator, promises, seeds)
     if verdict.crashed:
         print(f"The simulator ended early: {verdict.crashed}", *crashes.places(verdict.errors, folder), sep="\n")
@@ -90,8 +92,8 @@ def tests_of(exercise: Exercise, name: str, core: str) -> list[str]:
     """The command that runs its unit tests on the core of this name, which is compiled or, where
     `core` says so, a process."""
     if core:
-        return [str(build.process_test_of(exercise.name)), core]
-    return [str(build.program_of(name, "test"))]
+        return [str(build.process_test_of(exercise.name)), core, *exercise.test_flags]
+    return [str(build.program_of(name, "test")), *exercise.test_flags]
 
 
 def tell_tests(tests: build.Tests) -> None:
@@ -179,6 +181,9 @@ def claims_of(names: Sequence[str] = ()) -> Iterator[Callable[[], Claim]]:
     for language in stages.LANGUAGES:
         exercises = [exercise for exercise in read_exercises(language).values()
                      if not names or exercise.name in names]
+        for exercise in [one for one in exercises if one.step]:
+            exercises.remove(exercise)
+            yield from (partial(claim_of_step, exercise, done) for done in range(exercise.last_step + 1))
         for system in {exercise.system.name: exercise.system for exercise in exercises}.values():
             for stage in system.stages:
                 if not names or any(stage in (one.start, one.solution) for one in exercises):
@@ -214,6 +219,25 @@ def claim_of_answer(exercise: Exercise, answer: str, files: Callable[[], dict[st
         return judge_tests(name, tests, passes) + promises(first, last)
 
     return Claim(name, files(), not system.run, True, judge)
+
+
+def claim_of_step(exercise: Exercise, done: int) -> Claim:
+    """With `done` steps written, the code passes their checks and fails the tests of the next step."""
+    system = exercise.system
+    stage = exercise.at_step(done).solution if done else exercise.at_step(1).start
+    name = name_of(system, f"{exercise.name}_step-{done}")
+    core = mine.core_of(system, commands.shown(PROOF / name))
+
+    def judge(seeds: int) -> list[str]:
+        problems = []
+        if done < exercise.last_step:
+            problems += judge_tests(name, tests_of(exercise.at_step(done + 1), name, core), False)
+        if done > 0:
+            problems += judge_tests(name, tests_of(exercise.at_step(done), name, core), True)
+            problems += judge_stage(name, simulator_of(system, name, stage), stage, max(1, seeds // 2))
+        return problems
+
+    return Claim(name, stage.files, not system.run, True, judge)
 
 
 def name_of(system: stages.System, core: str) -> str:

@@ -12,7 +12,7 @@ import check
 import commands
 import mine
 import stages
-from exercises import read_exercises
+from exercises import Exercise, read_exercises
 
 
 def read_flags(words: list[str], names: list[str], stage_names: list[str]) -> argparse.Namespace:
@@ -25,6 +25,7 @@ def read_flags(words: list[str], names: list[str], stage_names: list[str]) -> ar
     def add(name: str, about: str) -> argparse.ArgumentParser:
         one = what.add_parser(name, help=about, description=about)
         one.add_argument("name", choices=names, metavar="NAME", help=", ".join(names))
+        one.add_argument("--step", type=int, metavar="N", help="for an exercise in steps; default: the one you are on")
         return one
 
     def add_language(one: argparse.ArgumentParser, default: str | None, about: str) -> None:
@@ -52,6 +53,7 @@ def read_flags(words: list[str], names: list[str], stage_names: list[str]) -> ar
     make.add_argument("program", choices=mine.PROGRAMS)
     make.add_argument("file", type=Path)
     make.add_argument("name")
+    make.add_argument("--system", default="", help="reject an exercise of any other system")
     return parser.parse_args(words)
 
 
@@ -64,6 +66,20 @@ def main(words: list[str]) -> int:
         return 1
 
 
+def chosen(flags: argparse.Namespace) -> Exercise:
+    """In the language and at the step that the flags name, or else as the reader left it."""
+    language = getattr(flags, "language", None)
+    exercise = commands.in_language(flags.name, language) if language else commands.begun(flags.name)
+    return commands.at_step(exercise, getattr(flags, "step", None))
+
+
+def check_step(exercise: Exercise) -> int:
+    commands.show_step(exercise)
+    status = check.check(exercise)
+    commands.remember_step(exercise, status == 0)
+    return status
+
+
 def run(words: list[str]) -> int:
     exercises = read_exercises()
     systems = {stage.name: one.system.name
@@ -74,22 +90,20 @@ def run(words: list[str]) -> int:
             commands.show_list(exercises)
             return 0
         case "start":
-            return commands.start(commands.in_language(flags.name, flags.language))
+            return commands.start(chosen(flags))
         case "check":
-            return check.check(commands.begun(flags.name))
+            return check_step(chosen(flags))
         case "hint":
-            return commands.hint(commands.begun(flags.name), flags.number)
+            return commands.hint(chosen(flags), flags.number)
         case "solution":
-            return commands.solution(commands.begun(flags.name))
+            return commands.solution(chosen(flags))
         case "reset":
-            exercise = (commands.in_language(flags.name, flags.language) if flags.language
-                        else commands.begun(flags.name))
-            return commands.reset(exercise)
+            return commands.reset(chosen(flags))
         case "show":
             system = stages.read_system(systems[flags.stage], flags.language)
             return commands.show(system, flags.stage, flags.names)
         case "prove":
             return check.prove(flags.seeds, flags.names)
         case _:
-            exercise = commands.begun(flags.name) if flags.name in exercises else None
-            return mine.make(exercise, flags.name, flags.program, flags.file)
+            exercise = chosen(flags) if flags.name in exercises else None
+            return mine.make(exercise, flags.name, flags.program, flags.file, flags.system)

@@ -11,6 +11,7 @@ from exercises import ROOT, Exercise, read_exercises
 # git ignores my/. The transcripts of the book have another folder, so that a reader's is left in peace.
 MINE = Path(os.environ.get("LAB_MINE", ROOT / "my"))
 SOLVED = ".solved"  # the mark in a folder whose answer was right when it was last checked
+STEP = ".step"  # holds the number of the step that the reader is on
 
 
 def show_list(exercises: dict[str, Exercise], mine: Path = MINE) -> None:
@@ -27,6 +28,8 @@ def show_list(exercises: dict[str, Exercise], mine: Path = MINE) -> None:
 def how_far(place: Path) -> str:
     if (place / SOLVED).exists():
         return "solved"
+    if step := step_in(place):
+        return f"at step {step}"
     return "begun" if place.exists() else ""
 
 
@@ -36,6 +39,40 @@ def remember(place: Path, is_solved: bool) -> None:
         (place / SOLVED).touch()
     else:
         (place / SOLVED).unlink(missing_ok=True)
+
+
+def step_in(place: Path) -> int:
+    """The step that the reader is on; 0 if none is recorded."""
+    try:
+        return int((place / STEP).read_text())
+    except (OSError, ValueError):
+        return 0
+
+
+def at_step(exercise: Exercise, step: int | None, mine: Path = MINE) -> Exercise:
+    """At `step`, or else at the one that the reader is on. Raises Broken."""
+    if step is not None:
+        return exercise.at_step(step)
+    current = step_in(mine / exercise.name)
+    return exercise.at_step(current) if 1 <= current <= exercise.last_step else exercise
+
+
+def remember_step(exercise: Exercise, passed: bool, mine: Path = MINE) -> None:
+    """Passing a step moves the reader to the next. Only the last one solves the exercise."""
+    place = mine / exercise.name
+    if exercise.step and place.is_dir():
+        is_last = exercise.step == exercise.last_step
+        (place / STEP).write_text(f"{exercise.step + 1 if passed and not is_last else exercise.step}\n")
+        remember(place, passed and is_last)
+
+
+def show_step(exercise: Exercise) -> None:
+    if exercise.step:
+        print(f"Step {exercise.step} of {exercise.last_step}: {exercise.solution.title}")
+
+
+def step_flag(exercise: Exercise) -> str:
+    return f" --step {exercise.step}" if exercise.step else ""
 
 
 def in_language(name: str, language: str) -> Exercise:
@@ -50,16 +87,19 @@ def begun(name: str, mine: Path = MINE) -> Exercise:
     """In the language in which it was started, by the files that are there; else in C++."""
     for language in reversed(stages.LANGUAGES):
         exercise = read_exercises(language).get(name)
-        if exercise and all((mine / name / file).exists() for file in exercise.system.files):
+        if exercise and (mine / name / exercise.system.files[0]).exists():
             return exercise
     return in_language(name, stages.CPP)
 
 
 def show_start(exercise: Exercise, place: Path) -> None:
     """What is to be done is told by the book alone."""
+    show_step(exercise)
     print(f"Yours: {shown(place)}/  ({exercise.where})")
     print(f'Task:  in the book, on the page "{exercise.title_of_page}"')
-    if exercise.system.run:
+    if exercise.step:
+        print(f"Tests: {shown(exercise.test)}, the same for every language")
+    elif exercise.system.run:
         print(f"Tests: {shown(exercise.test)}, in C++, for a core in any language")
         print("To see what it does: print to standard error; standard output is for the answers")
     else:
@@ -73,9 +113,10 @@ def start(exercise: Exercise, mine: Path = MINE) -> int:
     if place.exists():
         language = "" if exercise.system.language == stages.CPP else f" --in {exercise.system.language}"
         print(f"{shown(place)} is there already: go on in it, or begin again with\n"
-              f"  ./lab exercise reset {exercise.name}{language}")
+              f"  ./lab exercise reset {exercise.name}{language}{step_flag(exercise)}")
         return 1
     write_files(exercise.starter(), place)
+    remember_step(exercise, False, mine)
     show_start(exercise, place)
     return 0
 
@@ -99,9 +140,10 @@ def free_name(place: Path) -> Path:
 
 def hint(exercise: Exercise, number: int) -> int:
     """`number` counts from 1."""
+    show_step(exercise)
     print(filled(exercise.hints[number - 1]))
     if number < len(exercise.hints):
-        print(f"\n./lab exercise hint {exercise.name} {number + 1} tells more.")
+        print(f"\n./lab exercise hint {exercise.name} {number + 1}{step_flag(exercise)} tells more.")
     return 0
 
 

@@ -5,6 +5,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 import stages
+import steps
 
 ROOT = stages.ROOT
 LEVELS = ("easy", "moderate", "hard")
@@ -39,6 +40,21 @@ class Exercise:
     hints: tuple[str, ...]
     wrong: tuple[Wrong, ...]  # in C++ alone
     languages: tuple[str, ...]  # in which it can be done
+    step: int = 0  # which of its steps this is, from 1; 0 if it has none
+    last_step: int = 0
+
+    def at_step(self, step: int) -> "Exercise":
+        """Raises Broken if there is no such step."""
+        if not 1 <= step <= self.last_step:
+            has = f"steps 1 to {self.last_step}" if self.last_step else "no steps; leave out --step"
+            raise stages.Broken(f"{self.name} has {has}.")
+        return read_exercise(self.system, self.folder / "exercise.toml", step) or self
+
+    @property
+    def test_flags(self) -> list[str]:
+        """Select the tests of this step and of all earlier ones."""
+        suites = ":".join(f"Step{step}.*" for step in range(1, self.step + 1))
+        return [f"--gtest_filter={suites}"] if suites else []
 
     def starter(self) -> dict[str, str]:
         """The stage; or the solution without what is to be written, where that is less than lies
@@ -66,8 +82,8 @@ class Exercise:
         return self.folder / self.system.test
 
     def _with_test(self, files: dict[str, str]) -> dict[str, str]:
-        """Only what is compiled has them beside it."""
-        return files if self.system.run else {**files, self.test.name: self.test.read_text()}
+        """Only what is compiled has them beside it, unless it has steps."""
+        return files if self.system.run or self.step else {**files, self.test.name: self.test.read_text()}
 
 
 def read_exercises(language: str = stages.CPP, folder: Path = stages.SYSTEMS) -> dict[str, Exercise]:
@@ -86,13 +102,18 @@ def read_exercises(language: str = stages.CPP, folder: Path = stages.SYSTEMS) ->
     return {exercise.name: exercise for exercise in found}
 
 
-def read_exercise(system: stages.System, file: Path) -> Exercise | None:
+def read_exercise(system: stages.System, file: Path, step: int = 1) -> Exercise | None:
     """None when it cannot be done in the system's language."""
     try:
         told = tomllib.loads(file.read_text())
         languages = (stages.CPP, *told.get("in", {}))
         if system.language not in languages:
             return None
+        last_step = len(told.get("step", []))
+        if last_step:
+            told |= {"wrong": [], "breaks": ""} | told["step"][step - 1]
+            if system.language == "typescript":
+                told["hints"] = [steps.camel_case(hint) for hint in told["hints"]]
         wrong = told["wrong"] if system.language == stages.CPP else []
         told |= told.get("in", {}).get(system.language, {})
         exercise = Exercise(
@@ -104,7 +125,7 @@ def read_exercise(system: stages.System, file: Path) -> Exercise | None:
             wrong=tuple(Wrong(one["name"], one["about"], one["breaks"], one["passes_unit_tests"],
                               one.get("seed"))
                         for one in wrong),
-            languages=languages,
+            languages=languages, step=step if last_step else 0, last_step=last_step,
         )
     except (OSError, tomllib.TOMLDecodeError, KeyError) as error:
         raise stages.Broken(f"{file}: {error!r}") from error
@@ -122,6 +143,8 @@ def problems_of(exercise: Exercise) -> list[str]:
         problems.append("there are three hints, each telling more")
     if any(language not in stages.LANGUAGES for language in exercise.languages):
         problems.append(f"a language is one of {', '.join(stages.LANGUAGES)}")
+    if exercise.step:  # its scripted tests tell one step from the next, not a promise
+        return problems
     if exercise.system.language == stages.CPP:
         problems += problems_of_wrong(exercise.wrong)
     is_kept = exercise.breaks in exercise.start.keeps and not exercise.own_starter.exists()

@@ -10,7 +10,7 @@ import commands
 import stages
 from exercises import Exercise, read_exercises
 
-PROGRAMS = ("sim", "broker")
+PROGRAMS = ("sim", "broker", "core")
 WRONG_USAGE = 2
 DOES_NOT_BUILD = 3
 NAME = re.compile("[a-z0-9][a-z0-9._-]*")  # CMake looks at no others (exercises/CMakeLists.txt)
@@ -21,13 +21,23 @@ def core_of(system: stages.System, folder: str) -> str:
     return system.run.format(folder=shlex.quote(folder))
 
 
-def make(exercise: Exercise | None, name: str, program: str, file: Path) -> int:
+def runs_on_nodes(system: stages.System) -> bool:
+    return system.name == system.simulator or "broker" in system.any_core
+
+
+def make(exercise: Exercise | None, name: str, program: str, file: Path, system: str = "") -> int:
     """Writes the command to `file`, a word a line. The simulator judges as many promises as the
-    exercise's solution keeps, and of what is no exercise all of them."""
+    exercise's solution keeps, and of what is no exercise all of them. For `core` it writes one
+    line: the shell command that a node takes as --core."""
     if missing := missing_in(commands.MINE, name, exercise):
         print(f"lab: {missing}", file=sys.stderr)
         return WRONG_USAGE
-    if program == "broker" and exercise and exercise.system.name != exercise.system.simulator:
+    if system and exercise and exercise.system.simulator != system:
+        print(f"lab: my/{name} belongs to {exercise.system.simulator}, not to {system}.", file=sys.stderr)
+        return WRONG_USAGE
+    is_core_alone = program == "core"
+    program = "broker" if is_core_alone else program
+    if program == "broker" and exercise and not runs_on_nodes(exercise.system):
         print(f"lab: my/{name} is no core, which a broker could have.\n"
               f"     ./lab sim and replay {exercise.system.simulator} --mine {name} run it.",
               file=sys.stderr)
@@ -42,6 +52,8 @@ def make(exercise: Exercise | None, name: str, program: str, file: Path) -> int:
     if program == "sim" and exercise is not None:
         words = build.simulator(words, exercise.solution.settings)
         words += ["--promises", str(len(exercise.solution.keeps))]
+    if is_core_alone:  # without flags, a compiled node is just its core (exercises/mine_node.hpp)
+        words = [core or shlex.join(["exec", *words])]
     file.write_text("".join(f"{word}\n" for word in words))
     return 0
 

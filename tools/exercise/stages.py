@@ -8,6 +8,8 @@ import tomllib
 from dataclasses import dataclass, replace
 from pathlib import Path
 
+import steps
+
 ROOT = Path(__file__).resolve().parents[2]
 SYSTEMS = ROOT / "exercises"
 CPP = "c++"
@@ -39,6 +41,7 @@ class System:
     any_core: dict[str, str]  # the programs that take a process for their core, below a build folder
     language: str = CPP
     run: str = ""  # the command that is a core, with {folder} in it; empty: it is compiled
+    process_seeds: int | None = None  # how many seeds check a process, where the default is too slow
 
     @property
     def files(self) -> tuple[str, ...]:
@@ -61,13 +64,13 @@ def read_system(name: str, language: str = CPP, folder: Path = SYSTEMS) -> Syste
         own = told if language == CPP else told.get("in", {}).get(language, {"files": []})
         stages = []
         for one in told["stage"]:
-            stage = read_stage(one, told["folder"], own["files"], folder.parent)
+            stage = read_stage(one, own.get("folder", told["folder"]), own["files"], folder.parent)
             if "begins" in one and stage.files:
                 begins = starter_diff(folder / name / one["begins"], language)
                 stage = replace(stage, files=patched(stage, begins))
             stages.append(stage)
         return System(name, told["system"], told["test"], tuple(stage for stage in stages if stage.files),
-                      told.get("any-core", {}), language, own.get("run", ""))
+                      told.get("any-core", {}), language, own.get("run", ""), told.get("process-seeds"))
     except OSError as error:
         raise Broken(str(error)) from error
     except (tomllib.TOMLDecodeError, KeyError) as error:
@@ -82,9 +85,11 @@ def starter_diff(exercise: Path, language: str) -> Path:
 def read_stage(told: dict, home: str, names: list[str], root: Path) -> Stage:
     """In its own folder below `home`, unless it says where else. Without files when it has none of
     these names."""
-    folder = told.get("folder", f"{home}/{told['name']}")
+    folder = told.get("folder", home if "step" in told else f"{home}/{told['name']}")
     there = any((root / folder / name).exists() for name in names)
     files = {name: (root / folder / name).read_text() for name in names} if there else {}
+    if "step" in told:
+        files = {name: steps.up_to(told["step"], text) for name, text in files.items()}
     return Stage(told["name"], told["title"], tuple(told["keeps"]), told.get("breaks", ""),
                  told.get("seed", -1), folder, files, tuple(told.get("set", [])))
 

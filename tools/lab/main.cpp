@@ -8,6 +8,7 @@
 #include <string_view>
 
 #include "commands.hpp"
+#include "mine.hpp"
 #include "terminal.hpp"
 
 namespace {
@@ -39,7 +40,7 @@ void add_running(CLI::App& app, Asked& asked) {
       ->allow_extra_args(false);
   CLI::Option* core = up_command->add_option(
       "--core", asked.up.core,
-      "of queue or store alone: run this command as the core of its servers");
+      "of queue, store or consensus alone: run this command as the core of its servers");
   up_command
       ->add_option("--mine", asked.up.mine, "of one system alone: the core is yours in my/NAME")
       ->excludes(core);
@@ -122,11 +123,11 @@ void add_links(CLI::App& app, Asked& asked) {
 
 constexpr const char* any_core =
     "A core of your own (src/reference/any-language.md) is judged by what its system promises:\n"
-    "  queue|store --core 'COMMAND'   the core is this process, for example 'python3 queue.py'\n"
+    "  SYSTEM --core 'COMMAND'    the core is this process, for example 'python3 queue.py'\n"
     "        --promises N         judge the first N of them; below 6 no broker crashes\n"
     "        --answer-seconds N   how long the core may be silent (30)\n"
     "It exits with 3 when the core died, was silent or answered nonsense.\n"
-    "  queue --mine NAME          the core is yours in my/NAME (./lab exercise), and is built "
+    "  SYSTEM --mine NAME         the core is yours in my/NAME (./lab exercise), and is built "
     "first;\n"
     "                             judged by the promises of its exercise, unless --promises says\n"
     "                             other ones. It exits with 3 when it does not build.";
@@ -171,14 +172,20 @@ void add_torture(CLI::App& app, Asked& asked) {
       "torture", "real nodes under faults, and what clients saw is judged: store --seconds N");
   command->footer(
       "store|consensus [--seconds N] [--rounds N] [--seed N] [--plan FILE] [--folder FOLDER]\n"
-      "          [--keep] [--node PROGRAM] [--hangs-after S]\n\n"
+      "          [--keep] [--core 'COMMAND' | --mine NAME] [--node PROGRAM] [--hangs-after S]\n\n"
       "Each round starts five nodes, breaks them as the plan of its seed says, or FILE, and judges "
       "what\nclients saw. ./lab sim SYSTEM --plan FILE runs the same plan in the simulator. "
       "tools/torture/README.md\ntells more.");
+  command->add_option("--mine", asked.mine, "with your own core, in my/NAME");
   command->allow_extras();
   command->callback([&asked, command] {
     const std::vector<std::string> arguments = command->remaining();
-    asked.command = [arguments](const Paths& paths) { return torture(paths, arguments); };
+    const bool has_core = std::ranges::find(arguments, "--core") != arguments.end();
+    if (has_core && !asked.mine.empty()) throw CLI::ExcludesError("--mine", "--core");
+    asked.command = [&asked, arguments](const Paths& paths) {
+      return asked.mine.empty() ? torture(paths, arguments)
+                                : torture_mine(paths, asked.mine, arguments);
+    };
   });
 }
 

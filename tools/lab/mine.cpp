@@ -2,19 +2,22 @@
 
 #include <unistd.h>
 
+#include <algorithm>
 #include <filesystem>
 #include <fstream>
 
+#include "commands.hpp"
 #include "process.hpp"
 #include "terminal.hpp"
 
 namespace lab {
 
 std::expected<std::vector<std::string>, int> build_mine(const Paths& paths, const std::string& name,
-                                                        const std::string& program) {
+                                                        const std::string& program,
+                                                        const std::string& system) {
   const std::filesystem::path file = paths.run / ("mine-" + std::to_string(getpid()));
   const int status = run_command({(paths.root / "tools/exercise/exercise").string(), "make",
-                                  program, file.string(), "--", name},
+                                  program, file.string(), "--system=" + system, "--", name},
                                  paths.root);
   if (status != 0) return std::unexpected(status);
   std::vector<std::string> words;
@@ -24,6 +27,16 @@ std::expected<std::vector<std::string>, int> build_mine(const Paths& paths, cons
   std::filesystem::remove(file);
   if (words.empty()) return std::unexpected(report({"cannot read " + file.string(), {}}));
   return words;
+}
+
+int torture_mine(const Paths& paths, const std::string& name, std::vector<std::string> arguments) {
+  const auto system = std::ranges::find_if(
+      arguments, [](const std::string& word) { return word == "store" || word == "consensus"; });
+  if (system == arguments.end()) return torture(paths, arguments);  // which reports the usage error
+  const auto core = build_mine(paths, name, "core", *system);
+  if (!core) return core.error();
+  arguments.insert(arguments.end(), {"--core", core->front(), "--mine", name});
+  return torture(paths, arguments);
 }
 
 }  // namespace lab

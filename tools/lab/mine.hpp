@@ -10,9 +10,14 @@
 
 namespace lab {
 
-// Builds my/`name` and gives the command of `program`, sim or broker, which takes more flags. The
-// error is the exit status: why it is was told.
+// Builds my/`name` and gives the command of `program`, sim or broker, which takes more flags; for
+// `core`, one shell command for --core. With a `system`, an exercise of another system is rejected.
+// The error is the exit status; its cause has been printed.
 std::expected<std::vector<std::string>, int> build_mine(const Paths& paths, const std::string& name,
-                                                        const std::string& program);
+                                                        const std::string& program,
+                                                        const std::string& system = {});
+
+// ./lab torture with my/`name` as the core of every node.
+int torture_mine(const Paths& paths, const std::string& name, std::vector<std::string> arguments);
 
 }  // namespace lab

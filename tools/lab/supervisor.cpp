@@ -24,6 +24,7 @@ using std::chrono::milliseconds;
 constexpr std::uint64_t most_bytes_of_all = 4 << 20;
 constexpr std::size_t lines_of_a_failure = 12;
 constexpr milliseconds start_limit{20'000};
+constexpr milliseconds mine_leader_limit{8'000};
 constexpr milliseconds unused_limit{10'000};
 constexpr milliseconds idle{1'000};
 constexpr milliseconds busy{50};
@@ -140,6 +141,11 @@ void Supervisor::advance(System& system) {
     }
     case Stage::leader:
       if (knows_leader(system)) return enter(system, Stage::up);
+      // An exercise may have no election, or a broken one that the reader wants to watch.
+      if (system.spec.variant.starts_with("--mine") &&
+          Clock::now() - system.begun > mine_leader_limit) {
+        return enter(system, Stage::up);
+      }
       if (late)
         fail(system,
              fmt::format("{} has no leader after {} s.", system.spec.name,

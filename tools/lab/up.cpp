@@ -328,7 +328,8 @@ int up(const Paths& paths, UpOptions options) {
   options.folder = fs::current_path();
   if (const int refused = check_up(paths, options); refused != 0) return refused;
   if (!options.mine.empty()) {
-    const auto program = build_mine(paths, options.mine, "broker");
+    const std::string system = asked_systems(paths, options).value().front().name;
+    const auto program = build_mine(paths, options.mine, "broker", system);
     if (!program) return program.error();
     options.program = *program;
   }

@@ -1,0 +1,260 @@
+// A Raft server: Figure 2 of "In Search of an Understandable Consensus Algorithm", with its names.
+//
+// exercises/raft/raft_support.hpp defines the messages, calls the on_* handlers, and provides the
+// timer, the network, the disk and the state machine.
+#include <algorithm>
+#include <functional>
+#include <map>
+#include <optional>
+#include <set>
+#include <utility>
+#include <vector>
+
+#include "raft_support.hpp"
+
+namespace figure2 {
+
+enum class Role : std::uint8_t { follower, candidate, leader };
+
+struct Node final : Server {
+  using Server::Server;
+
+  // Persistent state. log[0] is a sentinel, so the first real entry has index 1.
+  Term current_term = 0;
+  std::optional<NodeId> voted_for;
+  std::vector<Entry> log = {Entry{0, no_op}};
+  // Volatile state.
+  Role role = Role::follower;
+  Index commit_index = 0;
+  Index last_applied = 0;
+  std::set<NodeId> votes;
+  // Volatile state on leaders, for each peer.
+  std::map<NodeId, Index> next_index;
+  std::map<NodeId, Index> match_index;
+
+  Index last_log_index() const { return log.size() - 1; }
+
+  void on_start(const Saved& saved) override {
+    // Step 5: restore the persistent state.
+    current_term = saved.current_term;
+    voted_for = saved.voted_for;
+    log = saved.log;
+
+    reset_election_timer();
+  }
+
+  // ---- Leader election (section 5.2) ------------------------------------------------------------
+
+  /// Postpones this server's next election.
+  void reset_election_timer() {
+    // Step 1: set the timer to a random time between one and two election timeouts.
+    set_timer(random_between(election_timeout_ms, 2 * election_timeout_ms));
+  }
+
+  /// Called with the term of every request and every reply.
+  void observe_term(Term term) {
+    if (term <= current_term) return;
+    // Step 1: become a follower in the new term. A deposed leader needs an election timer again.
+    if (role == Role::leader) reset_election_timer();
+    role = Role::follower;
+    current_term = term;
+    voted_for.reset();
+
+    // Step 5: save what changed.
+    save_term_and_vote(current_term, voted_for);
+  }
+
+  /// The timer has expired. It stays off until it is set again.
+  void on_timeout() override {
+    // Step 1: a leader sends heartbeats; any other server starts an election.
+    if (role == Role::leader) {
+      send_heartbeats();
+    } else {
+      start_election();
+    }
+  }
+
+  /// Runs again if the election times out without a winner.
+  void start_election() {
+    // Step 1: become a candidate in the next term, vote for yourself and ask every peer.
+    role = Role::candidate;
+    ++current_term;
+    voted_for = id;
+    votes.clear();
+    reset_election_timer();
+    for (const NodeId peer : peers) {
+      send(peer, RequestVote{current_term, last_log_index(), log.back().term});
+    }
+    count_vote(id);
+
+    // Step 5: save what changed.
+    save_term_and_vote(current_term, voted_for);
+  }
+
+  void on_request_vote(NodeId sender, const RequestVote& request) override {
+    observe_term(request.term);
+    // Step 1: reply. Grant one vote per term at most, and only if is_log_up_to_date().
+    const bool can_vote = request.term == current_term && (!voted_for || voted_for == sender);
+    const bool granted = can_vote && is_log_up_to_date(request);
+    if (granted) {
+      voted_for = sender;
+      reset_election_timer();
+    }
+    send(sender, RequestVoteReply{current_term, granted});
+
+    // Step 5: save a vote that you granted.
+    if (granted) save_term_and_vote(current_term, voted_for);
+  }
+
+  /// The election restriction (section 5.4.1).
+  bool is_log_up_to_date(const RequestVote& candidate) const {
+    // Step 2: return false if the candidate's log is behind ours.
+    const std::pair theirs{candidate.last_log_term, candidate.last_log_index};
+    if (theirs < std::pair{log.back().term, last_log_index()}) return false;
+
+    return true;
+  }
+
+  void on_request_vote_reply(NodeId sender, const RequestVoteReply& reply) override {
+    observe_term(reply.term);
+    // Step 1: count the vote if it was granted in the election that is still running.
+    if (role == Role::candidate && reply.term == current_term && reply.vote_granted) {
+      count_vote(sender);
+    }
+  }
+
+  /// The network may deliver a vote twice.
+  void count_vote(NodeId voter) {
+    // Step 1: become the leader once a majority has voted for you.
+    votes.insert(voter);
+    if (votes.size() >= majority) become_leader();
+  }
+
+  void become_leader() {
+    role = Role::leader;
+    // Step 3: initialize next_index and match_index.
+    for (const NodeId peer : peers) {
+      next_index[peer] = last_log_index() + 1;
+      match_index[peer] = 0;
+    }
+
+    // Step 4: append a no-op, so that entries of earlier terms commit without waiting for a client.
+    put_entry(last_log_index() + 1, {current_term, no_op});
+
+    send_heartbeats();
+  }
+
+  /// Heartbeats prevent elections, and they retry entries that were lost.
+  void send_heartbeats() {
+    // Step 1: call send_append_entries() for every peer, and set the timer for the next round.
+    for (const NodeId peer : peers) send_append_entries(peer);
+    set_timer(heartbeat_ms);
+  }
+
+  // ---- Log replication (section 5.3) ------------------------------------------------------------
+
+  void on_append_entries(NodeId sender, const AppendEntries& request) override {
+    observe_term(request.term);
+    // Step 1: reject a leader of an earlier term. Otherwise follow it and postpone the election.
+    if (request.term < current_term) return send(sender, AppendEntriesReply{current_term, false});
+    role = Role::follower;
+    reset_election_timer();
+
+    // Step 2: reject the request unless our entry at prev_log_index has prev_log_term.
+    Index index = request.prev_log_index;
+    if (index > last_log_index() || log[index].term != request.prev_log_term) {
+      const Index conflict_index = std::min(index, last_log_index() + 1);
+      return send(sender, AppendEntriesReply{current_term, false, 0, conflict_index});
+    }
+
+    // Step 2: call put_entry() for each entry that is new or conflicts with ours, then acknowledge.
+    for (const Entry& entry : request.entries) {
+      ++index;
+      if (index > last_log_index() || log[index].term != entry.term) put_entry(index, entry);
+    }
+    send(sender, AppendEntriesReply{current_term, true, index});
+
+    // Step 4: commit what the leader has committed, as far as this request has verified our log.
+    commit_up_to(std::min(request.leader_commit, index));
+  }
+
+  /// The only place where the log changes, on followers and on the leader.
+  void put_entry(Index index, const Entry& entry) {
+    // Step 2: delete the entries from `index` on, and append this one.
+    log.resize(index);
+    log.push_back(entry);
+
+    // Step 5: save what changed.
+    save_log(index, {entry});
+  }
+
+  /// Returns whether the command was accepted. Its client gets a reply when it is applied.
+  bool on_client_request(const Command& command) override {
+    // Step 3: a leader appends the command, sends it to the peers that are up to date, and accepts.
+    if (role == Role::leader) {
+      put_entry(last_log_index() + 1, {current_term, command});
+      for (const NodeId peer : peers) {
+        if (next_index[peer] == last_log_index()) send_append_entries(peer);
+      }
+      advance_commit_index();  // a cluster of one has no replies to wait for
+      return true;
+    }
+
+    return false;
+  }
+
+  void send_append_entries(NodeId peer) {
+    AppendEntries request{.term = current_term, .leader_commit = commit_index};
+    // Step 3: add a batch() of entries from the peer's next_index, and identify the entry before.
+    request.prev_log_index = next_index[peer] - 1;
+    request.prev_log_term = log[request.prev_log_index].term;
+    request.entries = batch(log, next_index[peer]);
+
+    send(peer, request);
+  }
+
+  void on_append_entries_reply(NodeId sender, const AppendEntriesReply& reply) override {
+    observe_term(reply.term);
+    // Step 3: record progress or back up, then send what is missing. Ignore outdated replies.
+    if (role != Role::leader || reply.term != current_term) return;
+    if (reply.success) {
+      if (reply.match_index <= match_index[sender]) return;
+      match_index[sender] = reply.match_index;
+      next_index[sender] = reply.match_index + 1;
+    } else {
+      const Index index = reply.conflict_index;
+      if (index <= match_index[sender] || index >= next_index[sender]) return;
+      next_index[sender] = index;
+    }
+    if (next_index[sender] <= last_log_index()) send_append_entries(sender);
+
+    // Step 4: this reply may have completed a majority.
+    advance_commit_index();
+  }
+
+  // ---- Commit (sections 5.3 and 5.4.2) ----------------------------------------------------------
+
+  /// The leader's commit rule. Figure 8 shows why counting replicas is not enough.
+  void advance_commit_index() {
+    // Step 4: commit the highest index that a majority has, if its entry is from the current term.
+    std::vector<Index> replicated = {last_log_index()};
+    for (const NodeId peer : peers) replicated.push_back(match_index[peer]);
+    std::ranges::stable_sort(replicated, std::greater{});
+    const Index index = replicated[majority - 1];
+    if (log[index].term == current_term) commit_up_to(index);
+  }
+
+  /// `index` may be lower than commit_index, which never decreases.
+  void commit_up_to(Index index) {
+    // Step 4: raise commit_index, and apply() each newly committed command once, in order.
+    commit_index = std::max(commit_index, index);
+    while (last_applied < commit_index) {
+      ++last_applied;
+      apply(log[last_applied].command);
+    }
+  }
+};
+
+AnyNode::Maker node_maker() { return AnyNode::maker_of<Node>(); }
+
+}  // namespace figure2

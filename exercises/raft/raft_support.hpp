@@ -1,0 +1,149 @@
+// Everything around node.cpp that is not Raft: messages, the timer, the disk, clients and the
+// key-value store. To write a node you need the messages and the protected part of Server.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <variant>
+#include <vector>
+
+#include "core/any.hpp"
+#include "core/journal.hpp"
+#include "core/prng.hpp"
+#include "messages.hpp"
+
+namespace figure2 {
+
+using NodeId = std::uint32_t;
+using Term = std::uint64_t;
+using Index = std::uint64_t;
+
+/// A client's write or read. Raft stores it in the log and never looks inside.
+struct Command {
+  raft::Payload payload;
+  std::uint64_t client = 0;  // set only on the node where the client waits
+};
+
+inline const Command no_op{};
+
+struct Entry {
+  Term term = 0;
+  Command command;
+};
+
+struct RequestVote {
+  Term term = 0;
+  Index last_log_index = 0;
+  Term last_log_term = 0;
+};
+
+struct RequestVoteReply {
+  Term term = 0;
+  bool vote_granted = false;
+};
+
+struct AppendEntries {
+  Term term = 0;
+  Index prev_log_index = 0;
+  Term prev_log_term = 0;
+  std::vector<Entry> entries = {};
+  Index leader_commit = 0;
+};
+
+/// Unlike the paper's RPC results, a reply is not paired with its request, so it carries an index.
+struct AppendEntriesReply {
+  Term term = 0;
+  bool success = false;
+  Index match_index = 0;     // on success: the logs match up to here
+  Index conflict_index = 0;  // after a failed consistency check: resend from here
+};
+
+using Message = std::variant<RequestVote, RequestVoteReply, AppendEntries, AppendEntriesReply>;
+
+/// The persistent state found on disk. `log` includes the sentinel at index 0.
+struct Saved {
+  Term current_term = 0;
+  std::optional<NodeId> voted_for;
+  std::vector<Entry> log = {Entry{}};
+};
+
+/// The base class of a node. All output of a handler is held until everything saved so far is
+/// durable.
+class Server {
+ public:
+  using Protocol = raft::Protocol;
+
+  Server(const raft::Config& config, std::uint64_t seed);
+  virtual ~Server() = default;
+
+  // The core contract (lib/core/contract.hpp), which hosts call.
+  void step(const core::Now& now, const core::Input<Protocol>& input,
+            core::Ready<Protocol>& ready) noexcept;
+  std::optional<core::Instant> next_timeout() const;
+
+ protected:
+  Server(const Server&) = default;
+  Server& operator=(const Server&) = default;
+
+  virtual void on_start(const Saved& saved) = 0;
+  virtual void on_timeout() = 0;
+  virtual void on_request_vote(NodeId sender, const RequestVote& request) = 0;
+  virtual void on_request_vote_reply(NodeId sender, const RequestVoteReply& reply) = 0;
+  virtual void on_append_entries(NodeId sender, const AppendEntries& request) = 0;
+  virtual void on_append_entries_reply(NodeId sender, const AppendEntriesReply& reply) = 0;
+  virtual bool on_client_request(const Command& command) = 0;
+
+  /// Calls on_timeout() once, after `ms` milliseconds. Replaces the previous timer.
+  void set_timer(std::int64_t ms);
+  /// Includes both ends. It depends only on the seed, so a simulation can be replayed.
+  std::int64_t random_between(std::int64_t low, std::int64_t high);
+  /// The message may be lost, delayed, duplicated or reordered.
+  void send(NodeId to, const Message& message);
+  /// The entries from index `first` on that fit in one message.
+  std::vector<Entry> batch(const std::vector<Entry>& log, Index first) const;
+  /// Runs a committed command on the state machine, and replies if its client waits at this node.
+  void apply(const Command& command);
+  void save_term_and_vote(Term term, std::optional<NodeId> voted_for);
+  /// Replaces the saved log from index `first` (1 or more) on with `entries`.
+  void save_log(Index first, const std::vector<Entry>& entries);
+
+  NodeId id;
+  std::vector<NodeId> peers;  // all other nodes
+  std::size_t majority;
+  std::int64_t election_timeout_ms;
+  std::int64_t heartbeat_ms;
+
+ private:
+  using Output = std::variant<core::Send<Protocol>, core::Reply<Protocol>>;
+
+  struct WaitingClient {
+    core::Request<Protocol> request;
+    core::Instant deadline;
+  };
+
+  void dispatch(NodeId sender, const raft::Message& message);
+  void submit(const core::Request<Protocol>& request);
+  void respond(const core::Request<Protocol>& request, const raft::Result& result);
+  void expire();
+  void flush(core::Ready<Protocol>& ready);
+
+  raft::Config config_;
+  core::Prng prng_;
+  raft::Machine store_;
+  core::Instant now_;
+  std::optional<core::Instant> timer_;
+  std::uint64_t last_client_ = 0;
+  std::map<std::uint64_t, WaitingClient> clients_;  // oldest first
+  std::vector<raft::Record> records_;               // saved in this step
+  std::vector<Output> output_;                      // sent in this step
+  core::Journal<Protocol, Output> journal_;
+};
+
+using AnyNode = core::Any<raft::Protocol>;
+
+/// Defined in node.cpp: how the tests, the simulator and real nodes create your Node.
+AnyNode::Maker node_maker();
+
+}  // namespace figure2

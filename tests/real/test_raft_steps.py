@@ -1,0 +1,87 @@
+"""The scripted tests of the exercise `raft` catch the classic mistakes, and accept other correct designs."""
+
+import shutil
+import unittest
+
+from realtest import BUILD, RealTest
+from test_raft_languages import EXAMPLE, python
+
+SAVE = "self.save_term_and_vote(self.current_term, self.voted_for)"
+
+# The test that must fail, and the edit of node.py that makes the mistake.
+MISTAKES = [
+    ("StartsAnElectionAfterTheTimeout", "self.voted_for = self.id", "pass"),
+    ("RetriesAfterARandomTimeout", "2 * self.election_timeout_ms", "self.election_timeout_ms"),
+    ("GrantsOneVotePerTerm", " and self.voted_for in (None, sender)", ""),
+    ("RejectsRequestsFromEarlierTerms", "request.term == self.current_term and ", ""),
+    ("NeedsAMajorityOfDistinctVoters", "self.votes.add(voter)", "self.votes.add(len(self.votes))"),
+    ("IgnoresVotesFromAnEarlierElection", " and reply.term == self.current_term", ""),
+    ("IgnoresVotesFromAnEarlierElection", "self.votes = set()", "pass"),
+    ("ALeaderKeepsSendingHeartbeats", "self.set_timer(self.heartbeat_ms)", "pass"),
+    ("ALeaderStepsDownForALaterTerm", '"leader":\n            self.reset_election_timer()', '"leader": pass'),
+    ("ACandidateFollowsTheWinner", 'self.role == "candidate" and ', ""),
+    ("HeartbeatsAndGrantedVotesPostponeTheElection", "sender\n            self.reset_election_timer()", "sender"),
+    ("RejectedRequestsDoNotPostponeTheElection", "can_vote = ", "self.reset_election_timer(); can_vote = "),
+    ("ChecksThePreviousEntry", " or self.log[index].term != request.prev_log_term", ""),
+    ("ReplacesAConflictingSuffix", " or self.log[index].term != entry.term", ""),
+    ("ADelayedRequestChangesNothing", "self.log[index].term != entry.term", "True"),
+    ("AcknowledgesOnlyWhatTheRequestVerified", "match_index=index", "match_index=self.last_log_index()"),
+    ("VotesOnlyForAnUpToDateLog", "candidate.last_log_term,", "self.log[-1].term,"),
+    ("BacksUpUntilTheLogsMatch", "self.next_index[sender] = reply.conflict_index", "return"),
+    ("DoesNotResendAcknowledgedEntries", "reply.match_index + 1", "reply.match_index"),
+    ("CommitsOnceAMajorityHasTheEntry", "self.majority - 1", "self.majority - 2"),
+    ("AFollowerCommitsOnlyVerifiedEntries", "leader_commit, index)", "leader_commit, self.last_log_index())"),
+    ("Figure8CountsReplicasOnlyInTheCurrentTerm", "self.log[index].term == self.current_term", "True"),
+    ("IgnoresAcknowledgmentsFromAnEarlierTerm", " or reply.term != self.current_term", ""),
+    ("IgnoresAcknowledgmentsFromAnEarlierTerm", "self.match_index[peer] = 0", "self.match_index.setdefault(peer, 0)"),
+    ("RemembersItsTerm", f"{SAVE}\n\n    def on_timeout", "\n    def on_timeout"),
+    ("RemembersItsVote", f"if granted:\n            {SAVE}", ""),
+    ("RemembersVotingForItself", f"{SAVE}\n\n    def on_request_vote", "\n    def on_request_vote"),
+    ("RemembersItsLog", "self.log = saved.log", ""),
+    ("ALeaderSavesItsOwnEntries", "self.save_log(", 'if self.role != "leader": self.save_log('),
+]
+
+OTHER_DESIGNS = {
+    "no conflict index, no no-op, entries only with heartbeats, the whole log saved": [
+        (", conflict_index=conflict_index", ""),
+        (" and self.match_index[sender] < reply.conflict_index < self.next_index[sender]", ""),
+        ("= reply.conflict_index", "= max(self.match_index[sender] + 1, self.next_index[sender] - 1)"),
+        ("self.put_entry(self.last_log_index() + 1, Entry(self.current_term, raft.NO_OP))", ""),
+        ("self.next_index[peer] == self.last_log_index()", "False"),
+        ("self.next_index[sender] <= self.last_log_index()", "False"),
+        ("self.save_log(index, [entry])", "self.save_log(1, self.log[1:])"),
+    ],
+    "pipelining without batches, with debug output": [
+        ("self.batch(self.log, self.next_index[peer])", "self.log[self.next_index[peer] :]"),
+        ("self.send(peer, request)", "self.send(peer, request); self.next_index[peer] = len(self.log)"),
+        ("self.votes.add(voter)", "self.votes.add(voter); print(self.votes)"),
+    ],
+}
+
+
+class ScriptedTests(RealTest):
+    def run_edited(self, edits, tests="*"):
+        source = (EXAMPLE / "node.py").read_text()
+        for old, new in edits:
+            self.assertEqual(source.count(old), 1, old)
+            source = source.replace(old, new)
+        (self.folder / "node.py").write_text(source)
+        shutil.copy(EXAMPLE / "raft_support.py", self.folder)
+        return self.run_to_end(BUILD / "exercises/process_raft_test", python(self.folder), f"--gtest_filter=*.{tests}")
+
+    def test_each_mistake_fails_the_test_that_explains_it(self):
+        for test, old, new in MISTAKES:
+            with self.subTest(test, old=old):
+                status, output = self.run_edited([(old, new)], test)
+                self.assertEqual(status, 1, output)
+
+    def test_other_correct_designs_pass(self):
+        for design, edits in OTHER_DESIGNS.items():
+            with self.subTest(design):
+                status, output = self.run_edited(edits)
+                self.assertEqual(status, 0, output)
+                self.assertIn("OK ] Step5.", output)
+
+
+if __name__ == "__main__":
+    unittest.main()

@@ -1,0 +1,59 @@
+"""An exercise in steps: its derived starters, and the reader's progress through it."""
+
+import contextlib
+import io
+import sys
+import tempfile
+import unittest
+from pathlib import Path
+
+sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
+import commands
+import mine
+import stages
+import steps
+from exercises import read_exercises
+
+
+class Starters(unittest.TestCase):
+    def test_later_steps_are_removed_up_to_a_blank_line_or_the_end_of_the_block(self):
+        solution = "{\n  // Step 1: a\n  if (a) {\n    b;\n  }\n\n  given;\n  // Step 2: c\n  c;\n}\n"
+        gap = steps.PLACEHOLDER
+        self.assertEqual(steps.up_to(0, solution), f"{{\n  // {gap} 1: a\n\n  given;\n  // {gap} 2: c\n}}\n")
+        self.assertEqual(steps.up_to(1, solution), solution.replace("Step 2: c\n  c;", f"{gap} 2: c"))
+        self.assertEqual(steps.up_to(2, solution), solution)
+
+    def test_each_step_starts_from_the_previous_solution_in_every_language(self):
+        for language in stages.LANGUAGES:
+            raft = read_exercises(language)["raft"]
+            for step in range(2, 6):
+                self.assertEqual(raft.at_step(step).starter(), raft.at_step(step - 1).solved())
+                self.assertNotEqual(raft.at_step(step).starter(), raft.at_step(step).solved())
+
+    def test_hints_use_the_spelling_of_the_language(self):
+        self.assertIn("voted_for", read_exercises("python")["raft"].hints[1])
+        self.assertIn("votedFor", read_exercises("typescript")["raft"].hints[1])
+
+
+class Progress(unittest.TestCase):
+    def setUp(self):
+        self.mine = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        self.enterContext(contextlib.redirect_stdout(io.StringIO()))
+        self.raft = read_exercises("python")["raft"]
+
+    def test_passing_advances_and_only_the_last_step_solves_it(self):
+        commands.start(self.raft.at_step(4), self.mine)
+        for passed, progress in ((False, "at step 4"), (True, "at step 5"), (True, "solved"), (False, "at step 5")):
+            commands.remember_step(commands.at_step(self.raft, None, self.mine), passed, self.mine)
+            self.assertEqual(commands.how_far(self.mine / "raft"), progress)
+
+    def test_a_step_that_does_not_exist_is_rejected(self):
+        for exercise, step, error in ((self.raft, 0, "1 to 5"), (self.raft, 6, "1 to 5"),
+                                      (read_exercises()["retry"], 1, "no steps")):
+            with self.assertRaisesRegex(stages.Broken, error):
+                commands.at_step(exercise, step, self.mine)
+
+    def test_a_deleted_support_module_is_reported_by_name(self):
+        commands.start(self.raft, self.mine)
+        (self.mine / "raft/raft_support.py").unlink()
+        self.assertIn("lacks raft_support.py", mine.missing_in(self.mine, "raft", commands.begun("raft", self.mine)))

@@ -1,6 +1,9 @@
 // The page in which people talk, with real nodes behind it: a broker and two servers.
 import assert from 'node:assert/strict';
-import { after, before, test } from 'node:test';
+import { once } from 'node:events';
+import { createServer, request } from 'node:http';
+import { connect } from 'node:net';
+import { after, afterEach, before, test } from 'node:test';
 
 import { inaccessible, openAt, shot, tabTo, trouble, wider } from './book.mjs';
 import { openFirefox } from './firefox.mjs';
@@ -16,10 +19,12 @@ const [BROKER, ONE, TWO] = [0, 1, 2];
 
 const { start, stop, startAll, stopAll, originOf } = await threeNodes(process.env.CHAT, `${process.env.DATA}/chat`);
 let browser;
+const pages = []; // of the current test
 
 /** Somebody who has come in, at the page of that server. */
 async function comeIn(name, server, options = {}, prepare = () => {}) {
   const page = await browser.page({ at: originOf(server), ...options });
+  pages.push(page);
   await prepare(page);
   await page.goto('/');
   await page.getByLabel('Your name').fill(name);
@@ -50,6 +55,52 @@ function refusingTheFirstSay(socket) {
   });
 }
 
+/** Joins through a connection that the test controls: it can drop either direction, and inject events. */
+async function intercepted(room, options = {}, prepare = () => {}) {
+  const link = { dropsUp: false, dropsDown: false, sent: [] };
+  const page = await comeIn('Ann', ONE, options, async (fresh) => {
+    await prepare(fresh);
+    await fresh.routeWebSocket(/chat$/, (socket) => {
+      const server = socket.connectToServer();
+      Object.assign(link, { dropsUp: false, dropsDown: false });
+      link.inject = (event) => socket.send(JSON.stringify({ room, ...event }));
+      socket.onMessage((text) => {
+        link.sent.push(JSON.parse(text));
+        if (!link.dropsUp) server.send(text);
+      });
+      server.onMessage((text) => link.dropsDown || socket.send(text));
+    });
+  });
+  await enter(page, room);
+  await page.getByText('Here: Ann').waitFor();
+  return { page, link };
+}
+
+/** Opens the page under /club/ of a reverse proxy that overrides some `headers`. */
+async function behindProxy(context, headers = {}) {
+  const target = { host: '127.0.0.1', port: new URL(originOf(ONE)).port };
+  const pathOf = ({ url }) => (url.startsWith('/club/') ? url.slice('/club'.length) : '/outside-the-prefix');
+  const proxy = createServer((from, to) => {
+    const options = { ...target, method: from.method, path: pathOf(from), headers: { ...from.headers, ...headers } };
+    const forwarded = request(options, (reply) => reply.pipe(to.writeHead(reply.statusCode, reply.headers)));
+    from.pipe(forwarded.on('error', () => to.destroy()));
+  });
+  proxy.on('upgrade', (from, socket) => {
+    const lines = Object.entries({ ...from.headers, ...headers }).map(([name, value]) => `${name}: ${value}\r\n`);
+    const server = connect(target).on('error', () => socket.destroy());
+    server.write(`GET ${pathOf(from)} HTTP/1.1\r\n${lines.join('')}\r\n`);
+    socket.on('error', () => server.destroy()).pipe(server).pipe(socket);
+  });
+  await once(proxy.listen(0, '127.0.0.1'), 'listening');
+  const page = await browser.page({ at: `http://127.0.0.1:${proxy.address().port}` });
+  context.after(() => page.close().then(() => proxy.close()));
+  await page.addInitScript(() => sessionStorage.setItem('chat', '{"name":"Ann","rooms":[]}')); // already joined
+  await page.goto('/club/');
+  return page;
+}
+
+const numbered = (number) => ({ type: 'message', number, id: `${number}`, from: 'Bob', text: `#${number}`, at: 1 });
+const acknowledged = (page) => page.waitForFunction(() => !document.body.innerText.includes('sending'));
 const texts = '[role=log]:not([hidden]) .text';
 const heard = (page, text) => page.locator(texts).getByText(text, { exact: true }).waitFor();
 const all = (page) => page.locator(texts).allTextContents();
@@ -64,6 +115,7 @@ before(async () => {
   await startAll();
   browser = await openAt(originOf(ONE), stopAll);
 });
+afterEach(() => Promise.all(pages.splice(0).map((page) => page.context().close())));
 after(async () => {
   await browser.close();
 });
@@ -97,7 +149,7 @@ test('who loses the server comes back to the same list, and nothing is there twi
   for (const page of [ann, bob]) await page.getByText('Reconnecting').waitFor();
   await say(pat, 'meanwhile');
   await say(ann, 'said without a server');
-  await ann.getByText('on its way').waitFor();
+  await ann.getByText('sending').waitFor();
   await start(ONE);
   for (const page of [ann, bob, pat]) await hasOnly(page, 'before', 'meanwhile', 'said without a server');
   await bob.getByText('While you were away').waitFor();
@@ -119,7 +171,7 @@ test('Chromium and Firefox talk, lose their server, and come back to the same li
   const list = (selector) => [...document.querySelectorAll(selector)].map((item) => item.textContent);
   const saysStatus = (words) => document.getElementById('status').textContent.startsWith(words);
   const hasAll = ([selector, count]) =>
-    document.querySelectorAll(selector).length === count && !document.body.innerText.includes('on its way');
+    document.querySelectorAll(selector).length === count && !document.body.innerText.includes('sending');
   try {
     await enter(ann, 'peaks');
     await bob.type('[name=name]', 'Bob');
@@ -153,6 +205,7 @@ test('what is said while the broker is gone waits for it', async () => {
   await heard(bob, 'before');
   await stop(BROKER);
   await say(ann, 'after');
+  await ann.getByText('The broker is not responding').waitFor();
   await start(BROKER);
   for (const page of [ann, bob]) await hasOnly(page, 'before', 'after');
 });
@@ -174,11 +227,14 @@ test('old messages are read a page at a time, and a reload forgets nobody', asyn
   const said = Array.from({ length: 70 }, (_, number) => `message ${number + 1}`);
   for (const text of said) await say(ann, text);
   await heard(ann, 'message 70');
-  await ann.waitForFunction(() => !document.body.innerText.includes('on its way'));
+  await ann.waitForFunction(() => !document.body.innerText.includes('sending'));
   await ann.reload();
   await heard(ann, 'message 70');
   assert.deepEqual(await all(ann), said.slice(-50));
-  await ann.getByRole('button', { name: 'Older messages' }).click();
+  await ann.getByRole('button', { name: 'Older messages' }).evaluate((button) => {
+    button.click();
+    button.click(); // a double click, before the response
+  });
   await heard(ann, 'message 1');
   assert.deepEqual(await all(ann), said);
 });
@@ -218,4 +274,126 @@ test('it can be read in light and dark, on a desk and on a phone', async () => {
     assert.deepEqual([...trouble(page), ...(await inaccessible(page)), ...(await wider(page))], [], name);
     await shot(page, `chat-${name}`);
   }
+});
+
+test('pending messages survive a reload and are stored once, whether or not they had arrived', async () => {
+  for (const direction of ['dropsUp', 'dropsDown']) {
+    const { page, link } = await intercepted(direction);
+    link[direction] = true;
+    for (const text of ['first', 'second']) await say(page, text);
+    await page.reload();
+    await heard(page, 'second');
+    await acknowledged(page);
+    assert.deepEqual(await all(page), ['first', 'second']);
+    const says = link.sent.filter(({ type }) => type === 'say');
+    assert.equal(says.at(-1).seen, 1, 'seen is set when a message is sent, not when it is queued');
+  }
+});
+
+test('a long paste is sent whole, or rejected visibly and kept', async () => {
+  const page = await comeIn('Ann', ONE);
+  await enter(page, 'a room with quite a long name');
+  for (const size of [3000, 5000, 70000]) {
+    await page.keyboard.insertText('x'.repeat(size));
+    await page.keyboard.press('Enter');
+    await acknowledged(page);
+    assert.match(await page.getByRole('alert').textContent(), size > 4000 ? /too long/ : /^$/);
+  }
+  assert.deepEqual(await all(page), ['x'.repeat(3000), 'x'.repeat(5000)]);
+  assert.equal((await page.getByLabel('Your message').inputValue()).length, 70000);
+});
+
+test('a new message runs no more code in a long list than in a short one, and keeps the scroll position', async () => {
+  const page = await comeIn('Ann', ONE, {}, async (fresh) => {
+    await fresh.coverage.startJSCoverage();
+    await fresh.addInitScript(() => {
+      window.WebSocket = class extends WebSocket {
+        constructor(...parameters) {
+          super(...parameters);
+          window.socket = this;
+        }
+      };
+    });
+  });
+  await enter(page, 'long');
+  await page.getByText('Here: Ann').waitFor();
+  const log = page.getByRole('log');
+  let last = 0;
+  /** Returns how many blocks of the page's code ran. */
+  const receive = async (count) => {
+    const messages = Array.from({ length: count }, () => JSON.stringify({ room: 'long', ...numbered(++last) }));
+    await page.evaluate((batch) => {
+      for (const data of batch) window.socket.dispatchEvent(new MessageEvent('message', { data }));
+    }, messages);
+    await heard(page, `#${last}`);
+    await page.evaluate(() => new Promise((done) => setTimeout(done, 50))); // after the page's own timer
+    const scripts = await page.coverage.stopJSCoverage();
+    await page.coverage.startJSCoverage();
+    const ranges = scripts.flatMap((script) => script.functions).flatMap((one) => one.ranges);
+    return ranges.reduce((sum, range) => sum + range.count, 0);
+  };
+  await receive(60);
+  await log.evaluate((list) => list.scrollTo(0, 0));
+  const short = await receive(1);
+  await receive(1200);
+  const long = await receive(1);
+  assert.ok(short > 0 && long < short + 500, `${short} blocks, then ${long}`);
+  assert.equal(await log.evaluate((list) => list.scrollTop), 0);
+  assert.equal(await page.locator(texts).count(), last);
+  await log.evaluate((list) => list.scrollTo(0, list.scrollHeight));
+  await receive(1);
+  assert.ok((await page.locator(texts).count()) <= 1000);
+});
+
+test('a page that only reads notices a dead connection and catches up', async () => {
+  const { page, link } = await intercepted('dead', {}, (fresh) => fresh.clock.install());
+  link.dropsDown = true;
+  const bob = await comeIn('Bob', TWO);
+  await enter(bob, 'dead');
+  await say(bob, 'Anyone?');
+  await page.clock.runFor(21000);
+  await heard(page, 'Anyone?');
+});
+
+test('150 members and many rooms leave space for messages on a phone', async () => {
+  const { page, link } = await intercepted('crowd', { size: [390, 664] });
+  for (let room = 0; room < 8; room++) await enter(page, `another long room name ${room}`);
+  await enter(page, 'crowd');
+  link.inject({ type: 'presence', people: Array.from({ length: 150 }, (_, i) => `Member ${i}`), others: 0 });
+  for (let number = 1; number <= 20; number++) link.inject(numbered(number));
+  await heard(page, '#20');
+  assert.ok((await page.getByRole('log').boundingBox()).height > 300);
+  assert.deepEqual([...(await inaccessible(page)), ...(await wider(page))], []);
+  await shot(page, 'chat-crowd');
+});
+
+test('a deleted room is cleared, and works again', async () => {
+  const page = await comeIn('Ann', ONE);
+  await enter(page, 'deleted');
+  await say(page, 'old');
+  await acknowledged(page);
+  await fetch(`${originOf(BROKER)}/rooms/deleted`, { method: 'DELETE' });
+  await page.getByText('The room was reset').waitFor();
+  await say(page, 'new');
+  await acknowledged(page);
+  assert.deepEqual(await all(page), ['new']);
+});
+
+test('the page works under the path prefix of a proxy', async (context) => {
+  const page = await behindProxy(context);
+  await say(page, 'through a proxy');
+  await acknowledged(page);
+  await heard(page, 'through a proxy');
+  assert.deepEqual(trouble(page), []);
+});
+
+test('the page names the cause when a proxy breaks its connection', async (context) => {
+  const wrongHost = await behindProxy(context, { host: new URL(originOf(ONE)).host });
+  await wrongHost.getByText(/HTTP 403.*--allow-origin/).waitFor();
+  const headers = { connection: 'close', upgrade: '' };
+  const noUpgrade = await behindProxy(context, headers);
+  await noUpgrade.getByText('must forward the Upgrade header').waitFor();
+  headers.host = new URL(originOf(ONE)).host; // this time after the scripts have loaded
+  await noUpgrade.getByText(/rejected \(HTTP 403\).*--allow-origin/).waitFor();
+  await shot(noUpgrade, 'chat-rejected');
 });

@@ -72,10 +72,10 @@ class ChatTest(RealTest):
         self.peers = ",".join(f"{n}=127.0.0.1:{port}" for n, port in enumerate(peers, 1))
         self.broker, self.one, self.two = (self.node(number) for number in (1, 2, 3))
 
-    def node(self, number: int) -> Server:
+    def node(self, number: int, *flags) -> Server:
         data = self.folder / f"node-{number}"
         place = ("--id", number, "--port", self.ports[number - 1], "--peers", self.peers)
-        node = Server(NODE, *place, "--data-dir", data, "--silence-ms", 1000, *self.flags)
+        node = Server(NODE, *place, "--data-dir", data, "--silence-ms", 1000, *self.flags, *flags)
         self.addCleanup(node.clean_up)
         node.wait_until_it_listens()
         return node

@@ -22,7 +22,7 @@ class OpenApi(ChatTest, OpenApiTest):
         (self.folder / "schemathesis.toml").write_text(CONFIG, encoding="utf-8")
         status, said = self.run_schemathesis(self.one)
         self.assertEqual(status, 0, said)
-        self.assert_all_successes_were_seen(self.one, least=11)
+        self.assert_all_successes_were_seen(self.one, least=15, not_tried={"delete_room 204"})  # broker only
 
 
 if __name__ == "__main__":

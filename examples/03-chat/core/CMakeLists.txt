@@ -1,4 +1,5 @@
 # The core, and the clients' core: what runs in the simulator, in the programs and in the browser.
 lab_core(chat_core
-  SOURCES rooms.cpp snapshot.cpp sessions.cpp copies.cpp client.cpp digest.cpp invariants.cpp
+  SOURCES rooms.cpp resets.cpp snapshot.cpp sessions.cpp copies.cpp deadlines.cpp client.cpp
+    digest.cpp invariants.cpp
   USES core wire)

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "commands.hpp"
 #include "core/digest.hpp"
 #include "core/overloaded.hpp"
 
@@ -17,9 +18,15 @@ void Client::step(const core::Now& now, const ClientInput& input, ClientReady& r
                  [](const core::Timeout&) {},  // every step looks at the time
              },
              input);
+  if (!says_.empty() && !is_first_sent_) {  // the room may have moved on while it was queued
+    Say& first = says_.front();
+    first.seen = std::max(first.seen, visits_[first.room].last);
+  }
   const std::optional<Command> command = next_command();
   const auto request = attempts_.next(now, command.has_value(), ready.reconnect);
-  if (request) ready.calls.push_back({*request, *command});
+  if (!request || !command) return;
+  if (std::holds_alternative<Say>(*command)) is_first_sent_ = true;
+  ready.calls.push_back({*request, *command});
 }
 
 void Client::on_work(const ClientProtocol::Work& work, ClientReady& ready) {
@@ -102,11 +109,16 @@ void Client::on_joined(const Joined& joined, ClientReady& ready) {
 
 void Client::on_refused(const core::Now& now, const Refused& refused, ClientReady& ready) {
   const bool is_hopeless =
-      refused.reason == Refusal::invalid || refused.reason == Refusal::too_long;
+      refused.reason == Refusal::invalid || refused.reason == Refusal::too_long ||
+      refused.reason == Refusal::too_many_rooms || refused.reason == Refusal::room_full;
   if (!is_hopeless) return attempts_.failed(now, ready.reconnect);
   attempts_.succeeded();
   if (!refused.id.empty()) return finish_saying(refused, ready);
   visits_.erase(refused.room);
+  if (!says_.empty() && says_.front().room == refused.room) is_first_sent_ = false;
+  for (const Say& say : says_) {
+    if (say.room == refused.room) ready.outcomes.push_back({refuse(say, refused.reason), say.text});
+  }
   std::erase_if(says_, [&](const Say& say) { return say.room == refused.room; });
   ready.outcomes.push_back({refused, {}});
 }
@@ -114,6 +126,7 @@ void Client::on_refused(const core::Now& now, const Refused& refused, ClientRead
 void Client::finish_saying(const Told& told, ClientReady& ready) {
   ready.outcomes.push_back({told, says_.front().text});
   says_.pop_front();
+  is_first_sent_ = false;
 }
 
 // ---- What it is told unasked --------------------------------------------------------------------
@@ -130,7 +143,7 @@ void Client::on_event(const Event& event, ClientReady& ready) {
 
 std::uint64_t Client::digest() const {
   core::Digest digest;
-  digest.add(prng_.state());
+  digest.add(prng_.state()).add(std::uint64_t{is_first_sent_});
   attempts_.add_to(digest);
   for (const auto& [room, visit] : visits_) {
     digest.add(room).add(std::uint64_t{visit.wanted}).add(std::uint64_t{visit.is_there});

@@ -114,7 +114,8 @@ class Client {
   core::Prng prng_;
   core::Attempts attempts_;
   std::map<std::string, Visit> visits_;
-  std::deque<Say> says_;  // the first is being said
+  std::deque<Say> says_;        // the first is being said
+  bool is_first_sent_ = false;  // from then on its `seen` is fixed
 };
 
 }  // namespace chat

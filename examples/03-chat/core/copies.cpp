@@ -11,6 +11,7 @@
 namespace chat {
 
 void Sessions::on_letter(const Letter& letter, Ready& ready) {
+  broker_seen_at_ = now_;
   std::visit(core::Overloaded{
                  [&](const Answer& answer) { on_answer(answer, ready); },
                  [&](const News& news) { on_news(news, ready); },
@@ -148,6 +149,7 @@ void Sessions::report(Ready& ready) {
                             copy.history.last(),
                             {people.begin(), people.end()},
                             fingerprint_of(copy.presence)});
+    if (!copy.history.empty()) report.rooms.back().last_id = copy.history.messages().back().id;
   }
   tell_broker(std::move(report), ready);
 }

@@ -19,6 +19,10 @@ void add(core::Digest& digest, const History& history) {
 
 void Rooms::add_to(core::Digest& digest) const {
   digest.add(started_at_).add(std::uint64_t{log_}).add(std::uint64_t{has_space_});
+  digest.add(prng_.state());
+  for (const auto& [name, log] : room_logs_) digest.add(name).add(std::uint64_t{log});
+  for (const Reset& reset : resets_) digest.add(reset.write).add(wire::encode(reset.opened));
+  for (const auto& [id, disk] : server_disks_) digest.add(id).add(disk);
   for (const auto& [name, room] : rooms_) {
     add(digest.add(name), room.history);
     digest.add(room.last_given);
@@ -41,6 +45,7 @@ void Rooms::add_to(core::Digest& digest) const {
 
 void Sessions::add_to(core::Digest& digest) const {
   digest.add(incarnation_).add(last_question_).add(reports_).add(reported_at_).add(report_at_);
+  digest.add(broker_seen_at_.value_or(core::Instant()));
   for (const auto& [id, session] : sessions_) {
     digest.add(id).add(std::uint64_t{session.is_slow}).add(session.second);
     digest.add(std::uint64_t{session.says}).add(std::uint64_t{session.rooms.size()});
@@ -54,12 +59,12 @@ void Sessions::add_to(core::Digest& digest) const {
       digest.add(std::uint64_t{reader.knows_who_is_there});
       if (!reader.joining) continue;
       digest.add(reader.joining->request).add(reader.joining->after.value_or(0));
-      digest.add(std::uint64_t{reader.joining->is_checked});
+      digest.add(std::uint64_t{reader.joining->is_checked}).add(reader.joining->deadline);
     }
   }
   for (const auto& [number, question] : questions_) {
     digest.add(number).add(question.caller.session).add(question.caller.request);
-    digest.add(wire::encode(question.forward)).add(question.asked_at);
+    digest.add(wire::encode(question.forward)).add(question.asked_at).add(question.deadline);
   }
 }
 

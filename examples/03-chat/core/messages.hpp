@@ -29,7 +29,8 @@ namespace chat {
 using Number = std::uint32_t;
 inline constexpr Number last_number = UINT32_MAX;
 
-/// Names the broker's disk. With another disk all rooms begin anew, and so do their numbers.
+/// Identifies a room's history. It changes whenever numbers may be reused: the broker has a new or
+/// restored disk, or the room was deleted.
 using Log = std::uint32_t;
 
 /// It stays the same on its whole way: on disk, between nodes, and to everybody in the room.
@@ -58,6 +59,9 @@ struct Join {
 
 struct Leave {
   std::string room;
+  // Set only by an operator's DELETE at the broker. It is a field, not a fifth command, so that
+  // the stages and exercises need not handle it.
+  std::optional<bool> delete_room = {};
 
   friend bool operator==(const Leave&, const Leave&) = default;
 };
@@ -126,6 +130,7 @@ enum class Refusal : std::uint8_t {
   room_full,       // it has had four billion messages; take another
   no_space,        // on the broker's disk
   no_server,       // the broker talks to servers alone
+  no_broker,       // the broker did not respond in time; retry later
 };
 
 /// Nothing was changed by this request, and nothing will be.
@@ -165,10 +170,11 @@ using Event = std::variant<Message, Presence>;
 /// A room with people in it, as a server has it.
 struct Follow {
   std::string room;
-  Log log = 0;                      // 0: the broker has told it nothing yet
-  Number last = 0;                  // it has everything up to this message
-  std::vector<std::string> people;  // who are here, on this server
-  std::uint64_t presence = 0;       // a fingerprint of the list that it has of everybody
+  Log log = 0;                              // 0: the broker has told it nothing yet
+  Number last = 0;                          // it has everything up to this message
+  std::vector<std::string> people;          // who are here, on this server
+  std::uint64_t presence = 0;               // a fingerprint of the list that it has of everybody
+  std::optional<std::string> last_id = {};  // of message `last`, to detect a reused number
 
   friend bool operator==(const Follow&, const Follow&) = default;
 };
@@ -215,8 +221,10 @@ using Letter = std::variant<Report, Forward, Answer, News, Presence>;
 
 // ---- What the broker has on disk ----------------------------------------------------------------
 
+/// Starts a new log for one room, deleting its messages, or for all rooms, keeping theirs.
 struct Opened {
   Log log = 0;
+  std::optional<std::string> room = {};
 
   friend bool operator==(const Opened&, const Opened&) = default;
 };
@@ -224,6 +232,8 @@ struct Opened {
 using Record = std::variant<Message, Opened>;
 
 // ---- What a node is made from -------------------------------------------------------------------
+
+inline constexpr std::uint32_t default_broker_timeout_ms = 15'000;
 
 struct Config {
   core::NodeId self;
@@ -247,6 +257,9 @@ struct Config {
   std::uint32_t piece_bytes = 256 << 10;   // of a snapshot that are written at a time, about
   std::uint32_t snapshot_bytes = 4 << 20;  // a snapshot is due when the log has grown by so much
   std::uint32_t news_bytes = 4 << 20;      // that a server is sent at a time, about: a whole room
+
+  std::optional<std::uint32_t> broker_timeout_ms = {};  // how long a request waits for the broker
+  std::optional<bool> restored = {};                    // the broker's disk comes from a backup
 
   friend bool operator==(const Config&, const Config&) = default;
 };

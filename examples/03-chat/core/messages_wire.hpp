@@ -26,7 +26,8 @@ constexpr auto describe(wire::Type<Join>) {
 }
 
 constexpr auto describe(wire::Type<Leave>) {
-  return wire::record<11>("leave", wire::field<1>("room", &Leave::room));
+  return wire::record<11>("leave", wire::field<1>("room", &Leave::room),
+                          wire::field<2>("delete_room", &Leave::delete_room));
 }
 
 constexpr auto describe(wire::Type<Say>) {
@@ -68,7 +69,8 @@ constexpr auto describe(wire::Type<Refusal>) {
       wire::value<7>("too_many_rooms", Refusal::too_many_rooms),
       wire::value<8>("room_full", Refusal::room_full),
       wire::value<9>("no_space", Refusal::no_space),
-      wire::value<10>("no_server", Refusal::no_server));
+      wire::value<10>("no_server", Refusal::no_server),
+      wire::value<11>("no_broker", Refusal::no_broker));
 }
 
 constexpr auto describe(wire::Type<Refused>) {
@@ -96,7 +98,7 @@ constexpr auto describe(wire::Type<Follow>) {
   return wire::record<40>(
       "follow", wire::field<1>("room", &Follow::room), wire::field<2>("log", &Follow::log),
       wire::field<3>("last", &Follow::last), wire::field<4>("people", &Follow::people),
-      wire::field<5>("presence", &Follow::presence));
+      wire::field<5>("presence", &Follow::presence), wire::field<6>("last_id", &Follow::last_id));
 }
 
 constexpr auto describe(wire::Type<Report>) {
@@ -126,7 +128,8 @@ constexpr auto describe(wire::Type<News>) {
 // ---- On disk, beside messages: 50 to 59 ---------------------------------------------------------
 
 constexpr auto describe(wire::Type<Opened>) {
-  return wire::record<50>("opened", wire::field<1>("log", &Opened::log));
+  return wire::record<50>("opened", wire::field<1>("log", &Opened::log),
+                          wire::field<2>("room", &Opened::room));
 }
 
 // ---- What a node is made from: 60 ---------------------------------------------------------------
@@ -150,7 +153,9 @@ constexpr auto describe(wire::Type<Config>) {
                           wire::field<16>("piece_messages", &Config::piece_messages),
                           wire::field<17>("piece_bytes", &Config::piece_bytes),
                           wire::field<18>("snapshot_bytes", &Config::snapshot_bytes),
-                          wire::field<19>("news_bytes", &Config::news_bytes));
+                          wire::field<19>("news_bytes", &Config::news_bytes),
+                          wire::field<20>("broker_timeout_ms", &Config::broker_timeout_ms),
+                          wire::field<21>("restored", &Config::restored));
 }
 
 }  // namespace chat

@@ -4,7 +4,6 @@
 #include <chrono>
 
 #include "core/overloaded.hpp"
-#include "core/prng.hpp"
 #include "presence.hpp"
 
 namespace chat {
@@ -14,12 +13,10 @@ void Rooms::step(const core::Now& now, const Input& input, Ready& ready) {
   std::visit(core::Overloaded{
                  [&](const core::Start<Protocol>& start) { on_start(start, ready); },
                  [&](const core::Receive<Protocol>& received) {
+                   if (received.badge) note_disk(received.from, received.badge->disk);
                    on_letter(received.from, received.message, ready);
                  },
-                 [&](const core::Request<Protocol>& request) {
-                   const Result refused = Refused{{}, {}, Refusal::no_server};
-                   ready.replies.push_back({request.session, request.request, refused});
-                 },
+                 [&](const core::Request<Protocol>& request) { on_request(request, ready); },
                  [&](const core::Persisted& persisted) { on_persisted(persisted, ready); },
                  [&](const core::Room& space) { has_space_ = space.available; },
                  [](const auto&) {},  // clients go to the servers, and it loads nothing
@@ -33,17 +30,18 @@ void Rooms::on_start(const core::Start<Protocol>& start, Ready& ready) {
   journal_.start(start.recovered);
   for (const Record& record : start.recovered.snapshot) take(record);
   for (const core::Write<Protocol>& write : start.recovered.log) {
-    for (const Record& record : write.records) take(record);
+    for (const Record& record : write.records) {
+      take(record);
+      if (const auto* message = std::get_if<Message>(&record)) log_bytes_ += size_of(*message);
+    }
   }
-  if (log_ == 0) {
-    log_ = static_cast<Log>(1 + core::Prng(seed_).below(UINT32_MAX));
-    journal_.write({Opened{log_}}, ready);
-  }
+  if (log_ == 0 || config_.restored.value_or(false)) begin_reset({}, ready);
   ready.peers.emplace();  // the servers connect to it
 }
 
 void Rooms::on_letter(core::NodeId server, const Letter& letter, Ready& ready) {
-  if (journal_.last_persisted() == core::WriteSeq{}) return;  // servers say it again
+  const auto is_for_all = [](const Reset& reset) { return !reset.opened.room; };
+  if (std::ranges::any_of(resets_, is_for_all)) return;  // servers retry
   std::visit(core::Overloaded{
                  [&](const Report& report) { on_report(server, report, ready); },
                  [&](const Forward& forward) { on_forward(server, forward, ready); },
@@ -59,10 +57,10 @@ void Rooms::on_forward(core::NodeId server, const Forward& forward, Ready& ready
   if (const Read* wanted = std::get_if<Read>(&forward.command)) result = read(*wanted);
   if (const Join* join = std::get_if<Join>(&forward.command)) {
     const History& history = history_of(join->room);
-    result = Joined{join->room, log_, history.first(), history.last()};
+    result = Joined{join->room, log_of(join->room), history.first(), history.last()};
   }
   if (const Say* say = std::get_if<Say>(&forward.command)) {
-    if (is_on_its_way(*say)) return;  // who asks again is told
+    if (is_on_its_way(*say) || is_resetting(say->room)) return;  // the server retries
     result = answer_to(*say);
     if (!result) return save(server, forward, *say, ready);
   }
@@ -143,13 +141,14 @@ void Rooms::on_persisted(const core::Persisted& persisted, Ready& ready) {
       if (followed != server.rooms.end()) send_news(id, room, followed->second, budget, ready);
     }
   }
+  finish_resets(ready);
   if (is_snapshot_due()) begin_snapshot(ready);
 }
 
 void Rooms::take(const Record& record) {
   std::visit(core::Overloaded{
                  [&](const Message& message) { take_message(message); },
-                 [&](const Opened& opened) { log_ = opened.log; },
+                 [&](const Opened& opened) { take_opened(opened); },
              },
              record);
 }
@@ -182,19 +181,22 @@ void Rooms::drop_before(Room& room, Number number) {
 // ---- What servers lack --------------------------------------------------------------------------
 
 void Rooms::on_report(core::NodeId from, const Report& report, Ready& ready) {
+  const auto is_lost = [&](const Follow& follow) { return has_lost(follow); };
+  if (std::ranges::any_of(report.rooms, is_lost)) return begin_reset({}, ready);
   Server& server = servers_[from];
   const std::pair number(report.incarnation, report.count);
-  if (number <= server.report) return;  // a newer one has overtaken it
+  // A newer report has overtaken it. If none follows, the server's own disk was rolled back.
+  if (number <= server.report && !is_silent(server)) return;
   server = {number, now_.mono, {}};
   for (const Follow& follow : report.rooms) {
-    const Number last = follow.log == log_ ? follow.last : 0;
+    const Number last = follow.log == log_of(follow.room) ? follow.last : 0;
     server.rooms[follow.room] = {last, follow.people};
   }
   std::uint64_t budget = config_.news_bytes;
   for (const Follow& follow : report.rooms) {
     Followed& followed = server.rooms.at(follow.room);
     const bool lacks_messages = followed.sent < history_of(follow.room).last();
-    if (follow.log != log_ || lacks_messages) {
+    if (follow.log != log_of(follow.room) || lacks_messages) {
       send_news(from, follow.room, followed, budget, ready);
     }
     if (!knows_who_is_there()) continue;
@@ -210,7 +212,7 @@ void Rooms::on_report(core::NodeId from, const Report& report, Ready& ready) {
 void Rooms::send_news(core::NodeId to, const std::string& room, Followed& followed,
                       std::uint64_t& budget, Ready& ready) {
   const History& history = history_of(room);
-  News news{room, log_, history.first(), history.last(), {}};
+  News news{room, log_of(room), history.first(), history.last(), {}};
   for (Number next = std::max(followed.sent + 1, history.first());
        next <= history.last() && budget > 0; ++next) {
     news.messages.push_back(history.at(next));

@@ -2,6 +2,7 @@
 // lack: messages, and who is there.
 //
 //   rooms.cpp      what servers say to it, and what it says to them
+//   resets.cpp     deleted rooms, and a disk that is new or restored
 //   snapshot.cpp   how the log on disk stays short
 //
 // A message is in its room when it is on the disk, and not before: so nobody has seen one that the
@@ -9,6 +10,7 @@
 #pragma once
 
 #include <cstdint>
+#include <deque>
 #include <map>
 #include <optional>
 #include <set>
@@ -19,6 +21,7 @@
 #include "core/contract.hpp"
 #include "core/digest.hpp"
 #include "core/journal.hpp"
+#include "core/prng.hpp"
 #include "history.hpp"
 #include "messages.hpp"
 
@@ -32,8 +35,8 @@ class Rooms {
     std::map<std::string, Number> numbers;  // of all these messages, by their ids
   };
 
-  /// `seed` names the disk, if it is a new one.
-  Rooms(const Config& config, std::uint64_t seed) : config_(config), seed_(seed) {}
+  /// `seed` is for drawing log IDs.
+  Rooms(const Config& config, std::uint64_t seed) : config_(config), prng_(seed) {}
 
   void step(const core::Now& now, const Input& input, Ready& ready);
   std::optional<core::Instant> next_timeout() const { return {}; }  // servers call, it answers
@@ -63,6 +66,13 @@ class Rooms {
     Message message;
     core::NodeId server;
     std::uint64_t question = 0;
+  };
+
+  /// A new log ID that takes effect once it is durable.
+  struct Reset {
+    core::WriteSeq write;
+    Opened opened;
+    std::optional<core::Reply<Protocol>> reply;  // to the operator who requested it
   };
 
   /// That is being written, message by message.
@@ -95,6 +105,16 @@ class Rooms {
   bool is_silent(const Server& server) const;
   bool knows_who_is_there() const;
 
+  // resets.cpp
+  void on_request(const core::Request<Protocol>& request, Ready& ready);
+  void note_disk(core::NodeId server, core::DiskId disk);
+  bool has_lost(const Follow& follow) const;
+  void begin_reset(const std::optional<std::string>& room, Ready& ready);
+  bool is_resetting(const std::string& room) const;
+  void finish_resets(Ready& ready);
+  void take_opened(const Opened& opened);
+  Log log_of(const std::string& room) const;
+
   // snapshot.cpp
   bool is_snapshot_due() const;
   void begin_snapshot(Ready& ready);
@@ -102,16 +122,19 @@ class Rooms {
   const Message* next_to_save() const;
 
   Config config_;
-  std::uint64_t seed_;
+  core::Prng prng_;
   core::Now now_;  // of this step
   core::Instant started_at_;
   Log log_ = 0;
-  std::map<std::string, Room> rooms_;  // that have messages, or will have when the disk is done
-  History none_;                       // of any other room
+  std::map<std::string, Log> room_logs_;  // replaces log_ for rooms that were once deleted
+  std::map<std::string, Room> rooms_;     // that have messages, or will have when the disk is done
+  History none_;                          // of any other room
   std::map<core::NodeId, Server> servers_;
+  std::map<core::NodeId, core::DiskId> server_disks_;
 
   // The disk.
   core::Journal<Protocol, Saving> journal_;
+  std::deque<Reset> resets_;
   bool has_space_ = true;
   std::uint64_t kept_bytes_ = 0;  // about, of all rooms
   std::uint64_t log_bytes_ = 0;   // about, since the last snapshot

@@ -3,6 +3,7 @@
 #include <chrono>
 #include <utility>
 
+#include "commands.hpp"
 #include "core/overloaded.hpp"
 
 namespace chat {
@@ -26,7 +27,8 @@ void Sessions::step(const core::Now& now, const Input& input, Ready& ready) {
 
 void Sessions::on_start(const core::Start<Protocol>& start, Ready& ready) {
   incarnation_ = start.incarnation;
-  last_question_ = incarnation_ << 32;  // so that no number is used twice
+  // No number is used twice, even though a new disk restarts the incarnations.
+  last_question_ = (incarnation_ << 32) + start.disk.value_or(core::DiskId{}).value / 2;
   reported_at_ = now_;
   report_at_ = now_;
   ready.peers = {config_.members.front()};
@@ -38,7 +40,9 @@ std::optional<core::Instant> Sessions::next_timeout() const {
 
 void Sessions::on_timeout(Ready& ready) {
   if (now_ < report_at_) return;
+  expire_requests(ready);
   report(ready);
+  probe_broker(ready);
   for (auto& [room, copy] : copies_) {
     serve(copy, ready);
     check_those_ahead(copy, ready);
@@ -55,10 +59,7 @@ void Sessions::on_timeout(Ready& ready) {
 
 void Sessions::on_command(const Caller& caller, const Command& command, Ready& ready) {
   if (const auto reason = refusal_of(caller.session, command)) {
-    const Say* say = std::get_if<Say>(&command);
-    const auto room_of = [](const auto& asked) { return asked.room; };
-    const std::string id = say == nullptr ? std::string() : say->id;
-    return answer(caller, Refused{std::visit(room_of, command), id, *reason}, ready);
+    return answer(caller, refuse(command, *reason), ready);
   }
   std::visit(core::Overloaded{
                  [&](const Join& wanted) { join(caller, wanted, ready); },
@@ -76,6 +77,7 @@ void Sessions::on_command(const Caller& caller, const Command& command, Ready& r
 }
 
 std::optional<Refusal> Sessions::refusal_of(core::SessionId session, const Command& command) {
+  if (!is_name(room_of(command))) return Refusal::invalid;
   return std::visit(core::Overloaded{
                         [&](const Join& join) { return refusal_to_join(session, join); },
                         [&](const Say& say) { return refusal_to_say(session, say); },
@@ -89,10 +91,11 @@ std::optional<Refusal> Sessions::refusal_of(core::SessionId session, const Comma
 }
 
 std::optional<Refusal> Sessions::refusal_to_join(core::SessionId session, const Join& join) const {
-  if (!is_name(join.room) || !is_name(join.name)) return Refusal::invalid;
+  if (!is_name(join.name)) return Refusal::invalid;
   const auto known = sessions_.find(session);
-  const bool is_everywhere =
-      known != sessions_.end() && known->second.rooms.size() >= config_.max_joined;
+  const bool is_everywhere = known != sessions_.end() &&
+                             known->second.rooms.size() >= config_.max_joined &&
+                             !known->second.rooms.contains(join.room);
   return is_everywhere ? std::optional(Refusal::too_many_rooms) : std::nullopt;
 }
 
@@ -125,7 +128,7 @@ void Sessions::join(const Caller& caller, const Join& join, Ready& ready) {
   copy.room = join.room;
   Reader& reader = copy.readers[caller.session];
   reader.name = join.name;
-  reader.joining = Joining{caller.request, join.log, join.after};
+  reader.joining = Joining{caller.request, join.log, join.after, new_deadline()};
   reader.is_slow = session.is_slow;
   if (copy.log == 0) report_soon();
   serve(copy, ready, caller.session);
@@ -167,7 +170,7 @@ void Sessions::on_backlog(const core::Backlog& backlog, Ready& ready) {
 void Sessions::ask(const Caller& caller, const std::string& name, const Command& command,
                    Ready& ready) {
   const Forward forward{++last_question_, name, command};
-  questions_.emplace(forward.question, Question{caller, forward, now_});
+  questions_.emplace(forward.question, Question{caller, forward, now_, new_deadline()});
   tell_broker(forward, ready);
 }
 

@@ -2,6 +2,7 @@
 //
 //   sessions.cpp   what clients ask
 //   copies.cpp     what the broker tells, and how it reaches the clients
+//   deadlines.cpp  what happens when the broker does not respond
 //
 // A client in a room is a reader: a name, and the number of the message that it gets next. Old
 // messages and new ones reach it by one way, serve(). So none can fall between the two.
@@ -28,6 +29,7 @@ class Sessions {
     core::RequestId request;
     std::optional<Log> log;
     std::optional<Number> after;
+    core::Instant deadline;
     bool is_checked = false;  // the broker was asked whether it has that message
   };
 
@@ -62,6 +64,8 @@ class Sessions {
 
   // The state, for those who show or judge it.
   const std::map<std::string, Copy>& copies() const { return copies_; }
+  /// Whether the broker has responded within the last `silence_ms`.
+  bool has_broker() const;
 
  private:
   struct Session {
@@ -81,6 +85,7 @@ class Sessions {
     Caller caller;
     Forward forward;
     core::Instant asked_at;
+    core::Instant deadline;
   };
 
   void on_start(const core::Start<Protocol>& start, Ready& ready);
@@ -113,6 +118,11 @@ class Sessions {
   void forget_empty_rooms();
   void report_soon();
 
+  // deadlines.cpp
+  void probe_broker(Ready& ready) const;
+  core::Instant new_deadline() const;
+  void expire_requests(Ready& ready);
+
   void tell_broker(Letter letter, Ready& ready) const;
   static void answer(const Caller& caller, Result result, Ready& ready);
 
@@ -126,6 +136,7 @@ class Sessions {
   std::uint64_t reports_ = 0;
   core::Instant reported_at_;
   core::Instant report_at_;  // the next
+  std::optional<core::Instant> broker_seen_at_;
 };
 
 }  // namespace chat

@@ -20,7 +20,9 @@ void Rooms::begin_snapshot(Ready& ready) {
   snapshot_ = Snapshot{journal_.last_persisted(), {}, 0, false};
   log_bytes_ = 0;
   journal_.write_bulk(core::WriteKind::begin, {}, ready);
-  journal_.write_bulk(core::WriteKind::chunk, {Opened{log_}}, ready);
+  std::vector<Record> logs{Opened{log_}};
+  for (const auto& [room, log] : room_logs_) logs.emplace_back(Opened{log, room});
+  journal_.write_bulk(core::WriteKind::chunk, std::move(logs), ready);
 }
 
 /// All that was written of it is on disk.

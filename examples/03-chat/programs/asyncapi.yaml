@@ -3,21 +3,24 @@ info:
   title: The chat
   version: "1"
   description: |
-    What is said over the WebSocket /chat of a server, as texts of JSON. The subprotocol is chat.1, or none.
+    The WebSocket protocol of a chat server. Every message is a JSON object in a text frame. The subprotocol is chat.1
+    or none.
 
-    A client joins rooms and says things. It remembers the log of each room, and the number of the last message that it
-    has. After a cut it connects again, to this or another server, and joins with both: then it gets what it has missed,
-    and after that what is new, with nothing lost and nothing twice. It says a thing again, with the same id and seen,
-    until it is told said, refused or unknown: so it is in the room once. To join a room anew on the same connection, it
-    leaves first, and waits for left. If joined names another log, or a last below what the client has, the room has
-    begun anew.
+    A client remembers each room's log and the number of the last message it received. After a disconnect, it joins with
+    both, at any server, and gets what it missed. If joined has another log, or a last below the client's, the room was
+    reset. A client retries a say with the same id until it gets said, refused or unknown, so the message is stored
+    once. To rejoin a room on the same connection, leave it first and wait for left.
 
-    A server closes with 1013 a connection whose next message the room keeps no more, because it read too slowly or the
-    room has begun anew, and with 1001 all connections when it stops. Connect again after either. It closes with 1003
-    after bytes that are no text, with 1007 after a text that is not UTF-8, and with 1009 after one above 64 KiB.
+    A command with a missing, unknown or wrongly typed field gets misunderstood. One with an empty or overlong string
+    gets refused. Limits count bytes of UTF-8, so they are stricter than maxLength for text that is not ASCII.
+
+    Close codes: 1001, the server is shutting down; 1013, the client fell behind the retained history, a room was reset,
+    or the broker did not respond to a join or say in time. Reconnect and retry after both. The others are client errors:
+    1002, an invalid frame; 1003, a binary frame; 1007, invalid UTF-8; 1009, a message above 64 KiB.
+defaultContentType: application/json
 servers:
-  chat-1: {host: 127.0.0.1:4301, protocol: ws, pathname: /chat}
-  chat-2: {host: 127.0.0.1:4302, protocol: ws, pathname: /chat}
+  chat-1: {host: "127.0.0.1:4301", protocol: ws}
+  chat-2: {host: "127.0.0.1:4302", protocol: ws}
 channels:
   chat:
     address: /chat
@@ -38,7 +41,7 @@ channels:
 operations:
   ask:
     action: receive
-    summary: What a client may say
+    summary: Commands from a client
     channel: {$ref: "#/channels/chat"}
     messages:
       - {$ref: "#/channels/chat/messages/join"}
@@ -47,7 +50,7 @@ operations:
       - {$ref: "#/channels/chat/messages/read"}
   tell:
     action: send
-    summary: What a server says
+    summary: Responses and events from a server
     channel: {$ref: "#/channels/chat"}
     messages:
       - {$ref: "#/channels/chat/messages/joined"}
@@ -61,10 +64,10 @@ operations:
       - {$ref: "#/channels/chat/messages/misunderstood"}
 components:
   schemas:
-    Room: {type: string, minLength: 1, description: At most 64 bytes of UTF-8.}
-    Id: {type: string, minLength: 1, description: "At most 64 bytes: 128 random bits or more, in any letters."}
+    Room: {type: string, minLength: 1, maxLength: 64, description: At most 64 bytes of UTF-8.}
+    Id: {type: string, minLength: 1, maxLength: 64, description: "At most 64 bytes: use at least 128 random bits."}
     Number: {type: integer, minimum: 0, maximum: 4294967295}
-    Log: {type: integer, minimum: 1, maximum: 4294967295, description: Names the list that numbers count in.}
+    Log: {type: integer, minimum: 1, maximum: 4294967295, description: Identifies a room's history.}
     Message:
       type: object
       required: [room, number, id, from, text, at]
@@ -78,21 +81,23 @@ components:
 
   messages:
     join:
-      summary: Puts this connection into a room. The client has all up to the message after; without it, the last 50 come.
+      summary: Joins a room and resumes after message number after. Without it, the last 50 messages are sent.
       payload:
         type: object
         required: [type, room, name]
+        additionalProperties: false
         properties:
           type: {const: join}
           room: {$ref: "#/components/schemas/Room"}
-          name: {type: string, minLength: 1, description: At most 64 bytes of UTF-8.}
-          log: {$ref: "#/components/schemas/Log"}
+          name: {type: string, minLength: 1, maxLength: 64, description: At most 64 bytes of UTF-8.}
+          log: {$ref: "#/components/schemas/Number"}
           after: {$ref: "#/components/schemas/Number"}
 
     leave:
       payload:
         type: object
         required: [type, room]
+        additionalProperties: false
         properties:
           type: {const: leave}
           room: {$ref: "#/components/schemas/Room"}
@@ -101,28 +106,39 @@ components:
       payload:
         type: object
         required: [type, room, id, seen, text]
+        additionalProperties: false
         properties:
           type: {const: say}
           room: {$ref: "#/components/schemas/Room"}
           id: {$ref: "#/components/schemas/Id"}
-          seen: {type: integer, description: The last message that the client had when it said this first.}
-          text: {type: string, minLength: 1, description: At most 4000 bytes.}
+          seen:
+            allOf: [{$ref: "#/components/schemas/Number"}]
+            description: >-
+              The room's last message when this one was first sent, as far as the client knew from joined, said and
+              message. A retry keeps it, or advances it over consecutive messages that have other ids.
+          text:
+            type: string
+            minLength: 1
+            maxLength: 4000
+            description: At most 4000 bytes, unless the server runs with another --max-text-bytes.
 
     read:
       summary: Asks for older messages, a page at a time; without before, for the last ones.
       payload:
         type: object
         required: [type, room]
+        additionalProperties: false
         properties:
           type: {const: read}
           room: {$ref: "#/components/schemas/Room"}
           before: {$ref: "#/components/schemas/Number"}
 
     joined:
-      summary: Messages follow, from first on; what the client lacks before is gone. Another log is another list of messages.
+      summary: Messages follow, starting at first. Any between after and first are no longer retained.
       payload:
         type: object
         required: [type, room, log, first, last]
+        additionalProperties: false
         properties:
           type: {const: joined}
           room: {$ref: "#/components/schemas/Room"}
@@ -134,15 +150,17 @@ components:
       payload:
         type: object
         required: [type, room]
+        additionalProperties: false
         properties:
           type: {const: left}
           room: {$ref: "#/components/schemas/Room"}
 
     said:
-      summary: It is in the room, on disk.
+      summary: Acknowledges that the message is durable.
       payload:
         type: object
         required: [type, room, id, number]
+        additionalProperties: false
         properties:
           type: {const: said}
           room: {$ref: "#/components/schemas/Room"}
@@ -153,6 +171,7 @@ components:
       payload:
         type: object
         required: [type, messages]
+        additionalProperties: false
         properties:
           type: {const: page}
           messages: {type: array, items: {$ref: "#/components/schemas/Message"}}
@@ -162,47 +181,52 @@ components:
       payload:
         type: object
         required: [type, room, id, reason]
+        additionalProperties: false
         properties:
           type: {const: refused}
           room: {type: string}
-          id: {type: string, description: "Of what was to be said, else empty."}
+          id: {type: string, description: "The id of a rejected say, otherwise empty."}
           reason:
+            description: Retry too_fast, too_busy, no_space and no_broker after a delay.
             enum: [invalid, too_long, not_in_room, left, too_fast, too_busy, too_many_rooms, room_full, no_space,
-                   no_server]
+                   no_server, no_broker]
 
     unknown:
-      summary: This may have been said before, so long ago that nobody can tell any more.
+      summary: This say was not stored now, but may have been earlier. The room has dropped messages after seen.
       payload:
         type: object
         required: [type, room, id]
+        additionalProperties: false
         properties:
           type: {const: unknown}
           room: {$ref: "#/components/schemas/Room"}
           id: {$ref: "#/components/schemas/Id"}
 
     message:
-      summary: Somebody has said it.
+      summary: A message in a joined room.
       payload:
         allOf: [{$ref: "#/components/schemas/Message"}]
         required: [type]
         properties: {type: {const: message}}
 
     presence:
-      summary: Everybody in the room, whole each time.
+      summary: The complete member list.
       payload:
         type: object
         required: [type, room, people, others]
+        additionalProperties: false
         properties:
           type: {const: presence}
           room: {$ref: "#/components/schemas/Room"}
           people: {type: array, items: {type: string}}
-          others: {type: integer, description: Too many to be named.}
+          others: {type: integer, description: The number of members left out of people.}
 
     misunderstood:
-      summary: That text was none of those that a client may send. Nothing was done.
+      summary: The frame was not a valid command. Nothing was done.
       payload:
         type: object
         required: [type, detail]
+        additionalProperties: false
         properties:
           type: {const: misunderstood}
           detail: {type: string}

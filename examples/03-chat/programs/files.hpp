@@ -10,6 +10,8 @@ std::string_view client_html();
 std::string_view client_css();
 std::string_view client_js();
 std::string_view talk_js();
+std::string_view connection_js();
+std::string_view messages_js();
 std::string_view openapi_yaml();
 std::string_view asyncapi_yaml();
 

@@ -22,8 +22,16 @@ using Places = net::PathParameters;  // the room
 /// it.
 constexpr std::string_view protocol = "chat.1";
 
+constexpr std::string_view no_broker_detail =
+    "The broker is not responding. Check that it is running and that this server can reach it.";
+
 std::unexpected<net::HttpResponse> bad_request(std::string_view detail) {
   return std::unexpected(api::not_done(400, api::reason::bad_request, detail));
+}
+
+std::unexpected<std::string> misunderstood(std::string_view detail) {
+  return std::unexpected(
+      net::ObjectText().text("type", "misunderstood").text("detail", detail).take());
 }
 
 // ---- Requests -----------------------------------------------------------------------------------
@@ -33,6 +41,8 @@ Asking show_page(const Places&, const HttpRequest& request) {
   if (path == "/client.css") return std::unexpected(page::file(path, client_css()));
   if (path == "/client.js") return std::unexpected(page::file(path, client_js()));
   if (path == "/talk.js") return std::unexpected(page::file(path, talk_js()));
+  if (path == "/connection.js") return std::unexpected(page::file(path, connection_js()));
+  if (path == "/messages.js") return std::unexpected(page::file(path, messages_js()));
   return std::unexpected(page::file("client.html", client_html()));
 }
 
@@ -48,7 +58,7 @@ Asking describe(const Places&, const HttpRequest& request) {
 
 Asking ask_for_web_socket(const Places&, const HttpRequest&) {
   net::HttpResponse response = api::not_done(
-      426, "no_web_socket", "Connect with a WebSocket here, of the subprotocol chat.1 or of none.");
+      426, "no_web_socket", "This path requires a WebSocket, with subprotocol chat.1 or none.");
   response.headers.push_back({"Upgrade", "websocket"});
   return std::unexpected(std::move(response));
 }
@@ -60,8 +70,23 @@ Asking read_messages(const Places& places, const HttpRequest& request) {
   if (!before) return bad_request(before.error());
   if (!*before) return Read{*room, {}};
   const auto number = net::parse_number(**before);
-  if (!number || *number > last_number) return bad_request("before must be a message's number");
+  if (!number || *number > last_number) return bad_request("before must be a message number");
   return Read{*room, static_cast<Number>(*number)};
+}
+
+Asking delete_room(const Places& places, const HttpRequest& request) {
+  const auto room = api::key_in(places[0], Config{}.max_name_bytes);
+  if (!room) return bad_request(room.error());
+  if (const auto query = api::no_query_in(request); !query) return bad_request(query.error());
+  if (const auto body = api::no_body_in(request); !body) return bad_request(body.error());
+  return Leave{*room, true};
+}
+
+/// Everyone who chats can reach a server, but only operators should delete rooms.
+Asking refer_to_broker(const Places&, const HttpRequest&) {
+  return std::unexpected(api::not_done(
+      403, "broker_only",
+      "Only the broker deletes rooms. Nothing was changed. Send this request to the broker."));
 }
 
 // ---- What a node knows --------------------------------------------------------------------------
@@ -104,13 +129,15 @@ bool names(std::string_view list, std::string_view wanted) {
 
 }  // namespace
 
-Api::Api() {
-  for (const char* file : {"/", "/client.css", "/client.js", "/talk.js"}) {
+Api::Api(bool is_broker) {
+  for (const char* file :
+       {"/", "/client.css", "/client.js", "/talk.js", "/connection.js", "/messages.js"}) {
     routes_.add("GET", file, show_page);
   }
   routes_.add("GET", "/page/{file}", show_part);
   routes_.add("GET", "/chat", ask_for_web_socket);
   routes_.add("GET", "/rooms/{room}/messages", read_messages);
+  routes_.add("DELETE", "/rooms/{room}", is_broker ? delete_room : refer_to_broker);
   routes_.add("GET", "/openapi.yaml", describe);
   routes_.add("GET", "/asyncapi.yaml", describe);
 }
@@ -121,29 +148,45 @@ Asking Api::command(const HttpRequest& request) const {
   return found->handler(found->parameters, request);
 }
 
-/// Only old messages are asked for without a WebSocket.
+/// Plain HTTP only reads history and deletes rooms.
 net::HttpResponse Api::response(const Result& result) const {
   if (const Page* page = std::get_if<Page>(&result)) {
     return net::json_response(200, wire::to_json(*page) + "\n");
   }
   const Refused* refused = std::get_if<Refused>(&result);
-  const bool is_busy = refused != nullptr && refused->reason == Refusal::too_busy;
-  if (is_busy) return api::not_done(503, "too_busy", "Too many wait for the broker.");
-  return api::not_done(421, "no_server", "The broker talks to servers alone. Ask one of those.");
+  if (refused == nullptr) return api::no_content();
+  switch (refused->reason) {
+    case Refusal::too_busy:
+      return api::not_done(503, "too_busy", "The broker is busy. Retry later.");
+    case Refusal::no_broker:
+      return api::not_done(503, "no_broker", no_broker_detail);
+    case Refusal::not_in_room:
+      return api::not_done(404, "no_such_room", "No such room. GET /state lists the rooms.");
+    default:
+      return api::not_done(421, "no_server", "This is the broker. Send this request to a server.");
+  }
+}
+
+std::optional<std::pair<std::string, std::string>> Api::not_ready(const Chat& core) const {
+  const Sessions* server = core.server();
+  if (server == nullptr || server->has_broker()) return std::nullopt;
+  return std::pair<std::string, std::string>("no_broker", no_broker_detail);
 }
 
 std::optional<std::string_view> Api::subprotocol(const HttpRequest& request) const {
   if (request.path != "/chat") return std::nullopt;
-  const std::string_view offered = request.header("sec-websocket-protocol");
+  const std::string offered = request.header_list("sec-websocket-protocol");
   if (offered.empty()) return std::string_view();
   return names(offered, protocol) ? std::optional(protocol) : std::nullopt;
 }
 
 std::expected<Command, std::string> Api::command(std::string_view text) const {
   auto command = wire::from_json<Command>(text, api::body_limits);
-  if (command) return std::move(*command);
-  return std::unexpected(
-      net::ObjectText().text("type", "misunderstood").text("detail", command.error().what).take());
+  if (!command) return misunderstood(command.error().what);
+  const Leave* leave = std::get_if<Leave>(&*command);
+  if (leave != nullptr && leave->delete_room)
+    return misunderstood(R"(leave: unknown field "delete_room")");
+  return std::move(*command);
 }
 
 std::string Api::text(const Result& result) const { return wire::to_json(result); }

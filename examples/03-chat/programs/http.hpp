@@ -3,6 +3,7 @@
 //   GET /                                  200 the page in which people talk, with its files
 //   GET /chat                              becomes a WebSocket; asyncapi.yaml describes its texts
 //   GET /rooms/{room}/messages?before=N    200 {"messages": [...]}, the oldest first
+//   DELETE /rooms/{room}                   204, at the broker only
 //   GET /openapi.yaml, /asyncapi.yaml      200 all of this, exactly
 //
 // An error is application/problem+json with a "reason" and the "outcome": "not_done".
@@ -12,6 +13,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "chat.hpp"
@@ -25,7 +27,7 @@ using Asking = std::expected<Command, net::HttpResponse>;
 /// Between connections and the core (net/node.hpp).
 class Api {
  public:
-  Api();
+  explicit Api(bool is_broker = false);
 
   /// Of a request: what it asks of the core, or the answer if the core need not be asked.
   Asking command(const net::HttpRequest& request) const;
@@ -39,6 +41,9 @@ class Api {
 
   /// Who is in which room, as far as this node knows.
   std::string state(const Chat& core) const;
+
+  /// Why this node cannot serve, for GET /ready: a reason and a sentence.
+  std::optional<std::pair<std::string, std::string>> not_ready(const Chat& core) const;
 
   /// "GET /rooms/{room}/messages" and so on: every route.
   std::vector<std::string> routes() const { return routes_.names(); }

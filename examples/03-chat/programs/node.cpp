@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "http.hpp"
+#include "logged_chat.hpp"
 #include "messages_wire.hpp"
 #include "net/address.hpp"
 #include "net/peer_list.hpp"
@@ -11,15 +12,17 @@ namespace {
 
 void add_chat_flags(flags::Flags& flags, net::NodeOptions& options, chat::Config& config) {
   flags.add("--max-connections", options.http_limits.max_connections, {1, 100'000},
-            "Of clients; whoever comes beyond is refused");
+            "Maximum number of client connections; further ones get 503");
   flags.add("--kept-messages", config.kept_messages, {1, 1'000'000},
-            "How many messages a room keeps; what is older is gone");
-  flags.add("--max-rooms", config.max_rooms, {1, 100'000}, "Rooms that have messages");
-  flags.add("--max-text-bytes", config.max_text_bytes, {1, 10'000}, "Of one message");
+            "Broker: messages kept per room; older ones are dropped");
+  flags.add("--max-rooms", config.max_rooms, {1, 100'000},
+            "Broker: maximum number of rooms with messages");
+  flags.add("--max-text-bytes", config.max_text_bytes, {1, 10'000},
+            "Server: maximum size of a message");
   flags.add("--max-says-a-second", config.max_says_a_second, {1, 1'000'000},
-            "Messages of one connection; what it says beyond is refused");
+            "Server: rate limit per connection, in messages per second");
   flags.add("--silence-ms", config.silence_ms, {100, 600'000},
-            "The people of a server that is silent for so long are gone");
+            "How long a node may be silent before it is considered down");
 }
 
 /// Where the others reach this node is in the list, too. The error is a sentence for a person.
@@ -29,7 +32,8 @@ std::string take_members(const std::string& list, bool has_peer_port, net::NodeO
   if (!members) return "--peers: " + members.error();
   const auto self = std::ranges::find(*members, options.node, &core::Peer::id);
   if (members->size() < 2 || self == members->end()) {
-    return "--peers must name the broker, then all servers, and this node among them";
+    return "--peers must list the broker first, then every server, and must include this node's "
+           "--id";
   }
   if (!has_peer_port) options.peers->port = net::parse_address(self->address)->port;
   config.self = options.node;
@@ -40,7 +44,7 @@ std::string take_members(const std::string& list, bool has_peer_port, net::NodeO
 }  // namespace
 
 int main(int argc, char** argv) {
-  flags::Flags flags("The broker of a chat, or one of its servers");
+  flags::Flags flags("A chat node: the broker or one of the servers");
   net::NodeOptions options;
   options.system = "chat";
   options.http.port = 4301;
@@ -51,12 +55,21 @@ int main(int argc, char** argv) {
   net::add_node_flags(flags, options);
   flags.default_is("--peer-port", "as in --peers");
   flags.add("--peers", peers,
-            "All nodes, the broker first, the same for all, as ID=HOST:PORT with commas between: "
+            "Comma-separated ID=HOST:PORT of all nodes, broker first, identical on every node: "
             "1=127.0.0.1:4311,2=127.0.0.1:4312,...");
   add_chat_flags(flags, options, config);
+  std::uint32_t broker_timeout_ms = chat::default_broker_timeout_ms;
+  flags.add("--request-timeout-ms", broker_timeout_ms, {100, 30'000},
+            "Server: how long a request may wait for the broker");
+  bool restored = false;
+  flags.turn("--restored", restored, true,
+             "Broker: use once after restoring a backup, so that all clients reload their rooms");
   flags.check([&] { return take_members(peers, flags.given("--peer-port"), options, config); });
   if (const auto ended = flags.parse(argc, argv)) return *ended;
 
+  config.broker_timeout_ms = broker_timeout_ms;
+  config.restored = restored;
+  const bool is_broker = config.self == config.members.front().id;
   net::start_log();
-  return net::run_node<chat::Chat>(config, options, chat::Api());
+  return net::run_node<chat::LoggedChat>(config, options, chat::Api(is_broker));
 }

@@ -3,7 +3,7 @@ info:
   title: The chat
   version: "1"
   description: >-
-    What a server of the chat answers to plain requests. People talk over a WebSocket at /chat, which /asyncapi.yaml
+    The HTTP API of a chat node. Clients chat over a WebSocket at /chat, which /asyncapi.yaml
     describes. Every error is a problem document (RFC 9457).
 servers:
   - url: http://127.0.0.1:4301
@@ -12,13 +12,13 @@ paths:
   /chat:
     get:
       operationId: talk
-      summary: Becomes a WebSocket, of the subprotocol chat.1 or of none
+      summary: Upgrade to a WebSocket, with subprotocol chat.1 or none
       responses:
         "101": {description: From now on this connection is a WebSocket.}
         "400": {$ref: "#/components/responses/BadRequest"}
         "405": {$ref: "#/components/responses/OtherMethod"}
         "426":
-          description: The request did not ask for a WebSocket, or for another subprotocol.
+          description: The request did not ask for a WebSocket, or asked for another version or subprotocol.
           content: {application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}}
 
   /rooms/{room}/messages:
@@ -43,17 +43,56 @@ paths:
         "400": {$ref: "#/components/responses/BadRequest"}
         "405": {$ref: "#/components/responses/OtherMethod"}
         "421":
-          description: This is the broker, which talks to servers alone.
+          description: This is the broker. Send the request to a server.
           content: {application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}}
-        "503":
-          description: Too many wait for the broker.
-          headers: {Retry-After: {required: true, schema: {const: 1}}}
+        "503": {$ref: "#/components/responses/Unavailable"}
+
+  /rooms/{room}:
+    parameters:
+      - name: room
+        in: path
+        required: true
+        description: 1 to 64 bytes of UTF-8.
+        schema: {type: string, minLength: 1, maxLength: 64}
+    delete:
+      operationId: delete_room
+      summary: Delete a room's messages and free its slot (broker only)
+      responses:
+        "204": {description: The deletion is durable.}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "403":
+          description: This is a server. Send the request to the broker.
           content: {application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}}
+        "404":
+          description: No room of that name has messages.
+          content: {application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}}
+        "405": {$ref: "#/components/responses/OtherMethod"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        "504":
+          description: The broker's disk did not respond in time. The room may still be deleted.
+          content: {application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}}
+
+  /ready:
+    get:
+      operationId: ready
+      summary: Can the node serve requests?
+      responses:
+        "200":
+          description: It can.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [status]
+                additionalProperties: false
+                properties: {status: {const: ready}}
+        "405": {$ref: "#/components/responses/OtherMethod"}
+        "503": {$ref: "#/components/responses/Unavailable"}
 
   /health:
     get:
       operationId: health
-      summary: Is the node well?
+      summary: Is the process alive?
       responses:
         "200":
           description: It is.
@@ -69,7 +108,7 @@ paths:
   /metrics:
     get:
       operationId: metrics
-      summary: Numbers for Prometheus
+      summary: Prometheus metrics
       responses:
         "200":
           description: Counters and gauges in Prometheus's text format.
@@ -108,7 +147,7 @@ paths:
   /asyncapi.yaml:
     get:
       operationId: asyncapi
-      summary: What is said over the WebSocket
+      summary: The WebSocket protocol
       responses:
         "200":
           description: An AsyncAPI document.
@@ -119,7 +158,7 @@ paths:
   /:
     get:
       operationId: page
-      summary: The page in which people talk
+      summary: The chat page
       responses:
         "200":
           description: The page.
@@ -130,10 +169,10 @@ paths:
   /client.css:
     get:
       operationId: page_style
-      summary: Of the page in which people talk
+      summary: Part of the chat page
       responses:
         "200":
-          description: How it looks.
+          description: The style sheet.
           content: {text/css: {schema: {type: string}}}
         "400": {$ref: "#/components/responses/BadRequest"}
         "405": {$ref: "#/components/responses/OtherMethod"}
@@ -141,10 +180,10 @@ paths:
   /client.js:
     get:
       operationId: page_script
-      summary: Of the page in which people talk
+      summary: Part of the chat page
       responses:
         "200":
-          description: What it shows.
+          description: Rooms, members and forms.
           content: {text/javascript: {schema: {type: string}}}
         "400": {$ref: "#/components/responses/BadRequest"}
         "405": {$ref: "#/components/responses/OtherMethod"}
@@ -152,10 +191,32 @@ paths:
   /talk.js:
     get:
       operationId: page_talk
-      summary: Of the page in which people talk
+      summary: Part of the chat page
       responses:
         "200":
-          description: How it talks with the server.
+          description: The chat protocol.
+          content: {text/javascript: {schema: {type: string}}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "405": {$ref: "#/components/responses/OtherMethod"}
+
+  /connection.js:
+    get:
+      operationId: page_connection
+      summary: Part of the chat page
+      responses:
+        "200":
+          description: Reconnects and heartbeats.
+          content: {text/javascript: {schema: {type: string}}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "405": {$ref: "#/components/responses/OtherMethod"}
+
+  /messages.js:
+    get:
+      operationId: page_messages
+      summary: Part of the chat page
+      responses:
+        "200":
+          description: The message list.
           content: {text/javascript: {schema: {type: string}}}
         "400": {$ref: "#/components/responses/BadRequest"}
         "405": {$ref: "#/components/responses/OtherMethod"}
@@ -169,10 +230,10 @@ paths:
           enum: [bar.js, copies.js, events.js, frame.css, links.js, node.js, part.js, parts.css, picture.js, table.js]
     get:
       operationId: page_part
-      summary: What the live pages of all systems share
+      summary: Files shared by the pages of all systems
       responses:
         "200":
-          description: A script, or how it looks.
+          description: A script or style sheet.
           content:
             text/javascript: {schema: {type: string}}
             text/css: {schema: {type: string}}
@@ -186,6 +247,10 @@ components:
   responses:
     BadRequest:
       description: The request cannot be understood.
+      content: {application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}}
+    Unavailable:
+      description: The reason is no_broker, too_busy, disk_full or disk_stalled. Nothing was changed.
+      headers: {Retry-After: {required: true, schema: {const: 1}}}
       content: {application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}}
     OtherMethod:
       description: The path does not take this method; the header Allow tells which it takes.
@@ -218,7 +283,7 @@ components:
         first: {type: integer, description: The number of the first message that it has.}
         last: {type: integer}
         people: {type: array, items: {type: string}}
-        connections: {type: integer, description: Of a server alone.}
+        connections: {type: integer, description: Servers only.}
     Problem:
       type: object
       required: [type, title, status, detail]
@@ -230,5 +295,6 @@ components:
         detail: {type: string, description: A sentence for a person.}
         reason:
           description: Missing where the request did not get as far as the chat.
-          enum: [bad_request, no_web_socket, too_busy, no_server]
-        outcome: {const: not_done}
+          enum: [bad_request, no_web_socket, too_busy, no_server, no_broker, broker_only, no_such_room, disk_full,
+                 disk_stalled, unknown]
+        outcome: {enum: [not_done, unknown]}

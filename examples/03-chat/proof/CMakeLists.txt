@@ -19,7 +19,8 @@ endif()
 
 lab_program(chat_promises SOURCES any_main.cpp LINKS chat_any_sim child)
 
-lab_test(chat_messages_test SOURCES messages_test.cpp sessions_test.cpp LINKS chat_core wire_json)
+lab_test(chat_messages_test SOURCES messages_test.cpp sessions_test.cpp rooms_test.cpp client_test.cpp
+  LINKS chat_core wire_json)
 lab_test(chat_http_test SOURCES http_test.cpp LINKS chat_http)
 
 # chat_stage(STAGE SERVERS FOUND): what the simulator finds in a stage, as stages/README.md tells it.

@@ -52,6 +52,7 @@ TEST(ChatMessages, KeepTheFormatBetweenNodes) {
   golden.add("answer", Answer{8, Said{"alps", "5f0c", 7}});
   golden.add("news", News{"alps", disk, 1, 7, {hello}});
   golden.add("who is there", Presence{"alps", {"Ann"}, 3});
+  golden.add("a report with an ID", Report{2, 30, {Follow{"alps", disk, 7, {}, 5, "5f0c"}}});
   golden.expect_every_alternative<Letter>();
   golden.check();
 }
@@ -60,6 +61,7 @@ TEST(ChatMessages, KeepTheFormatOfRecordsOnDisk) {
   wire::Golden golden("records");
   golden.add("a message", Record(hello));
   golden.add("the disk's name", Record(Opened{disk}));
+  golden.add("a deleted room", Record(Opened{disk, "alps"}));
   golden.expect_every_alternative<Record>();
   golden.check();
 }

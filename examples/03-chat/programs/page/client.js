@@ -1,189 +1,159 @@
-// The page: what is shown of the rooms, and what people do there. talk.js talks with the server. Names and texts become
-// text in the page, never HTML.
-import { Talk } from '/talk.js';
+// The page: rooms, members and forms. talk.js speaks the protocol, and messages.js displays a room's messages.
+import { element, MessageList } from './messages.js';
+import { bytesOf, Talk } from './talk.js';
 
-const SHOWN_LINES = 1000; // of a room; older ones can be read again
-const NEAR_THE_END_PX = 80;
+const MAX_NAME_BYTES = 64;
 const $ = (id) => document.getElementById(id);
 
 let talk;
-let current; // the room's name
-const views = new Map(); // of each room: what the page has of it
-const items = new WeakMap(); // by line
+let current; // the name of the room that is shown
+const views = new Map(); // by room name
 
-function element(tag, properties, ...children) {
-  const made = document.createElement(tag);
-  for (const [name, value] of Object.entries(properties ?? {})) {
-    if (name in made) made[name] = value;
-    else made.setAttribute(name, value);
-  }
-  made.append(...children);
-  return made;
+/** Leaves equal text alone, which a screen reader would announce again. */
+function setText(node, text) {
+  if (node.textContent !== text) node.textContent = text;
 }
 
-// ---- Messages -----------------------------------------------------------------------------------
+// ---- Rooms and members --------------------------------------------------------------------------
 
-function itemOf(line) {
-  if (!items.has(line)) {
-    const from = element('bdi', { className: 'from' }, line.from);
-    const text = element('bdi', { className: 'text' }, line.text);
-    const parts = line.note ? [line.note] : [from, text, element('small')];
-    const className = line.note ? 'note' : line.from === talk.name ? 'own' : '';
-    items.set(line, element('li', { className }, ...parts));
-  }
-  const item = items.get(line);
-  const at = line.at && new Date(line.at * 1000);
-  const words = line.state || (at && at.toLocaleTimeString([], { timeStyle: 'short' }));
-  if (!line.note && item.lastChild.textContent !== words) item.lastChild.textContent = words;
-  return item;
-}
-
-/** Whoever listens to the page hears what is new alone: so what was there stays as it is. */
-function arrange(list, wanted) {
-  const kept = new Set(wanted);
-  for (const item of [...list.children]) if (!kept.has(item)) item.remove();
-  wanted.forEach((item, place) => {
-    if (list.children[place] !== item) list.insertBefore(item, list.children[place] ?? null);
-  });
-}
-
-function drawMessages(room, { log, list, older, isAtEnd }) {
-  if (isAtEnd && room.lines.length > SHOWN_LINES) {
-    room.lines.splice(0, room.lines.length - SHOWN_LINES);
-    room.isWhole = false;
-  }
-  const lines = [...room.lines, ...[...room.unsaid.values()].map(({ line }) => line)];
-  older.hidden = !talk.hasOlder(room);
-  arrange(list, [older, ...lines.map(itemOf)]);
-  if (isAtEnd) log.scrollTop = log.scrollHeight;
-}
-
-// ---- Rooms and people ---------------------------------------------------------------------------
-
-/** A room's button and its messages. */
-function viewOf(name) {
-  if (views.has(name)) return views.get(name);
-  const readOlder = async () => {
-    const fromEnd = log.scrollHeight - log.scrollTop;
-    await talk.readOlder(talk.rooms.get(name));
-    draw();
-    log.scrollTop = log.scrollHeight - fromEnd;
+function addRoom(name, pending = []) {
+  const list = new MessageList(name, talk.name, () => loadOlder(name, list));
+  const badge = element('span');
+  const button = element('button', {}, element('bdi', {}, name), badge);
+  button.onclick = () => {
+    page.error('');
+    showRoom(name);
   };
-  const list = element('ol');
-  const about = { role: 'log', 'aria-label': `Messages in ${name}`, 'aria-relevant': 'additions' };
-  const log = element('div', { tabIndex: 0, ...about }, list);
-  const unread = element('span');
-  const button = element('button', { onclick: () => act(() => enter(name)) }, element('bdi', {}, name), unread);
-  const view = {
-    log,
-    list,
-    unread,
-    button,
-    tab: element('li', {}, button),
-    older: element('li', { className: 'note' }, element('button', { onclick: readOlder }, 'Older messages')),
-    isAtEnd: true,
-  };
-  log.onscroll = () => (view.isAtEnd = log.scrollHeight - log.scrollTop - log.clientHeight < NEAR_THE_END_PX);
-  $('messages').append(log);
-  $('rooms').append(view.tab);
-  views.set(name, view);
-  return view;
+  const tab = element('li', {}, button);
+  $('messages').append(list.element);
+  $('rooms').append(tab);
+  views.set(name, { list, badge, button, tab, unread: 0, presence: { people: [], others: 0 } });
+  talk.enter(name, pending);
 }
 
-function drawRoom(room, view) {
-  drawMessages(room, view);
-  if (room.name === current) {
-    room.unread = 0;
-    drawPeople(room);
+function showRoom(name) {
+  if (!views.has(name)) addRoom(name);
+  current = name;
+  for (const [other, { list, button }] of views) {
+    list.element.hidden = other !== name;
+    button.setAttribute('aria-current', other === name);
   }
-  view.unread.textContent = room.unread > 0 ? ` (${room.unread} new)` : '';
+  const view = views.get(name);
+  view.tab.scrollIntoView({ block: 'nearest' });
+  setUnread(view, 0);
+  showMembers(view.presence);
+  page.save();
+  $('say').elements.text.focus();
 }
 
-function drawPeople({ people, others }) {
+function setUnread(view, count) {
+  view.unread = count;
+  setText(view.badge, count > 0 ? ` (${count} new)` : '');
+}
+
+function showMembers({ people, others }) {
   const names = people.flatMap((name, place) => [place > 0 ? ', ' : 'Here: ', element('bdi', {}, name)]);
   $('people').replaceChildren(...names, others > 0 ? ` and ${others} others` : '');
 }
 
-const waiting = new Set(); // to be drawn: a hundred messages at once are drawn once
-
-function changed(room) {
-  if (waiting.size === 0) setTimeout(draw, 20);
-  waiting.add(room.name);
+async function loadOlder(name, list) {
+  if (talk.isReading) return;
+  const before = list.oldest;
+  page.error('');
+  try {
+    const messages = await talk.readOlder(talk.rooms.get(name), before);
+    if (list.oldest === before) list.addOlder(messages); // otherwise the list was trimmed meanwhile
+  } catch (error) {
+    page.error(`Cannot load older messages: ${error.message}. Try again later.`);
+  }
 }
 
-function draw() {
-  for (const name of waiting) {
-    const room = talk.rooms.get(name);
-    const view = views.get(name);
-    if (room) {
-      drawRoom(room, view);
-    } else {
-      forget(name, view);
+// ---- What talk.js reports -----------------------------------------------------------------------
+
+const page = {
+  status(isConnected) {
+    setText($('status'), isConnected ? `You are ${talk.name}.` : 'Reconnecting ...');
+    $('status').className = isConnected ? '' : 'away';
+  },
+  cause: (text) => setText($('cause'), text), // of an outage, for as long as it lasts
+  error: (text) => setText($('trouble'), text), // until the user's next action
+  note: (room, text) => views.get(room.name).list.addNote(text),
+  pending: (room, message, state) => views.get(room.name).list.showPending(message, state),
+  settled(room, message, failure) {
+    views.get(room.name).list.settle(message, failure);
+    if (failure) page.error(failure);
+  },
+  message(room, message, isNew) {
+    const view = views.get(room.name);
+    view.list.add(message);
+    if (isNew && room.name !== current) setUnread(view, view.unread + 1);
+  },
+  presence(room, presence) {
+    views.get(room.name).presence = presence;
+    if (room.name === current) showMembers(presence);
+  },
+  reset(room) {
+    const view = views.get(room.name);
+    view.list.clear();
+    view.list.addNote('The room was reset: earlier messages may be lost.');
+    setUnread(view, 0);
+  },
+  removed({ name }) {
+    const { list, tab } = views.get(name);
+    list.element.remove();
+    tab.remove();
+    views.delete(name);
+    if (name === current) [current] = views.keys();
+    if (current) showRoom(current);
+  },
+  save() {
+    const pending = [...talk.rooms.values()].map((room) => room.pending);
+    const session = { name: talk.name, rooms: [...talk.rooms.keys()], current, pending };
+    try {
+      sessionStorage.setItem('chat', JSON.stringify(session));
+    } catch {
+      if (pending.flat().length > 0) page.error('Browser storage is unavailable: a reload would lose unsent messages.');
     }
-  }
-  waiting.clear();
-}
+  },
+};
 
-/** The server does not let anybody into that room. */
-function forget(name, { log, tab }) {
-  log.remove();
-  tab.remove();
-  views.delete(name);
-  if (name === current) current = undefined;
-  const [other] = views.keys();
-  if (!current && other) enter(other);
-}
+// ---- What the user does -------------------------------------------------------------------------
 
-// ---- What people do -----------------------------------------------------------------------------
-
-function enter(name) {
-  current = name;
-  viewOf(name);
-  talk.enter(name);
-  for (const [other, { log, button }] of views) {
-    log.hidden = other !== name;
-    button.setAttribute('aria-current', other === name);
-  }
-  sessionStorage.setItem('chat', JSON.stringify({ name: talk.name, rooms: [...talk.rooms.keys()], current }));
-  changed(talk.rooms.get(name));
-  $('say').elements.text.focus();
-}
-
-function comeIn(name, rooms, first) {
+function start(session) {
   $('come-in').hidden = true;
   $('inside').hidden = false;
-  talk = new Talk(name, {
-    changed,
-    status: (isConnected) => {
-      $('status').textContent = isConnected ? `You are ${name}.` : 'Reconnecting ...';
-      $('status').className = isConnected ? '' : 'away';
-    },
-    trouble: (words) => ($('trouble').textContent = words),
-  });
-  for (const room of rooms) enter(room);
-  enter(first);
+  talk = new Talk(session.name, page);
+  for (const [index, room] of session.rooms.entries()) addRoom(room, session.pending?.[index]);
+  showRoom(session.current ?? 'darkroom');
 }
 
-/** What a person does ends the trouble that was told before. */
-function act(deed) {
-  $('trouble').textContent = '';
-  deed();
+function savedSession() {
+  try {
+    return JSON.parse(sessionStorage.getItem('chat'));
+  } catch {
+    return null; // storage is disabled
+  }
 }
 
-/** Calls `take` with what was written, if it is more than blanks. */
-function onForm(id, field, take) {
+/** Calls `submit` with the form's text unless it is blank. If that returns an error message, the text stays. */
+function onForm(id, submit) {
   $(id).addEventListener('submit', (event) => {
     event.preventDefault();
-    const input = $(id).elements[field];
-    const value = input.value;
-    input.value = '';
-    if (value.trim()) act(() => take(value));
+    const input = $(id).querySelector('input');
+    page.error('');
+    const error = input.value.trim() && submit(input.value.replace(/\p{Surrogate}/gu, '\ufffd'));
+    if (error) page.error(error);
+    else input.value = '';
   });
 }
 
-onForm('come-in', 'name', (name) => comeIn(name.trim(), ['darkroom'], 'darkroom'));
-onForm('go-to', 'room', (room) => enter(room.trim()));
-onForm('say', 'text', (text) => current && talk.say(talk.rooms.get(current), text));
+const withName = (use) => (text) =>
+  bytesOf(text.trim()) > MAX_NAME_BYTES ? `That name is too long (over ${MAX_NAME_BYTES} bytes).` : use(text.trim());
 
-const kept = JSON.parse(sessionStorage.getItem('chat') ?? 'null');
-if (kept) comeIn(kept.name, kept.rooms, kept.current);
+onForm('come-in', withName((name) => start({ name, rooms: [] })));
+onForm('go-to', withName(showRoom));
+onForm('say', (text) => (current ? talk.say(talk.rooms.get(current), text) : 'Not sent: enter a room first.'));
+
+$('no-script').remove();
+const saved = savedSession();
+if (saved) start(saved);

@@ -1,187 +1,208 @@
-// One person's side of the chat, over all connections. What a client must do right is told in
-// core/client.hpp, and this does the same:
+// One person's side of the chat protocol, across reconnects. It follows the same rules as core/client.hpp:
 //
-// - It remembers the last message of each room, and joins with its number when it comes back: so it
-//   gets what it has missed.
-// - It says a thing again, with the same id, until it is told what came of it: so it is in the room
-//   once.
-// - It says one thing at a time: so what must be said again is not overtaken by the next.
+// - It rejoins each room with the number of the last message it received, so it misses nothing.
+// - It retries a message with the same ID until it gets a response, so the message is stored once.
+// - It sends one message at a time, so a retried message is not overtaken by the next.
+import { Connection, randomId } from './connection.js';
 
-const AGAIN_MS = { first: 300, most: 5000 }; // between attempts to connect; doubled with each
-const PATIENCE_MS = 30000; // without an answer; then another connection is tried
-const REFUSED_FOR_NOW = new Set(['too_fast', 'too_busy', 'no_space', 'not_in_room', 'left']);
+const SLOW_MS = 6000; // without a response; then the server is asked why
+const REQUEST_TIMEOUT_MS = 30000; // then the connection is replaced
+const MAX_PENDING = 100; // messages per room
+const MAX_TEXT_BYTES = 10000; // no server accepts more, and this always fits into a frame
+const TEMPORARY = new Set(['too_fast', 'too_busy', 'no_space', 'no_broker', 'not_in_room', 'left']);
+const REASONS = {
+  too_long: 'the message is too long (the default limit is 4,000 bytes)',
+  no_space: "the broker's disk is full",
+  no_broker: 'the broker is not responding',
+  no_server: "this is the broker, so open a server's page instead",
+};
+
+const explain = (reason) => REASONS[reason] ?? reason.replaceAll('_', ' ');
+export const bytesOf = (text) => new TextEncoder().encode(text).length;
 
 /**
- * A line is what somebody said, or a note of this page. What is on its way to the room has no number,
- * and a `state` in words.
- * @typedef {{id?: string, number?: number, from?: string, text?: string, at?: number, note?: string,
- *   state?: string}} Line
- * @typedef {{name: string, log?: number, last: number, isThere: boolean, lines: Line[],
- *   unsaid: Map<string, any>, unread: number, people: string[], others: number}} Room
+ * A pending message gets `seen` and `log` when it is first sent.
+ * @typedef {{id: string, text: string, seen?: number, log?: number}} Pending
+ * `last` is the last message received, and `known` the room's last when it was joined.
+ * @typedef {{name: string, log?: number, last: number, known: number, isJoined: boolean, pending: Pending[],
+ *   isBack?: boolean, timer?: number}} Room
  */
 
 export class Talk {
   /** @type {Map<string, Room>} */
   rooms = new Map();
-  #socket;
-  #failures = 0;
-  #timer;
+  #page;
+  #connection;
+  #reading; // the one request for history in flight, since its response does not name the room
 
-  /** Calls `changed(room)` when there is something to show in it, `status(isConnected)` and `trouble(words)`. */
-  constructor(name, { changed, status, trouble }) {
-    Object.assign(this, { name, changed, status, trouble });
-    addEventListener('online', () => this.#connect());
-    setInterval(() => this.#giveUpOnSilence(), 1000);
-    this.#connect();
+  /** `page` has a function for each thing to display: see client.js. */
+  constructor(name, page) {
+    this.name = name;
+    this.#page = page;
+    this.#connection = new Connection({
+      opened: () => {
+        page.status(true);
+        for (const room of this.rooms.values()) this.#join(room);
+      },
+      closed: () => {
+        page.status(false);
+        this.#reading?.reject(new Error('the connection was lost'));
+        for (const room of this.rooms.values()) {
+          room.isJoined = false;
+          clearTimeout(room.timer);
+        }
+      },
+      received: (event) => this.#receive(event),
+      cause: page.cause,
+    });
   }
 
-  enter(name) {
-    if (this.rooms.has(name)) return;
-    const room = { name, last: 0, isThere: false, lines: [], unsaid: new Map(), unread: 0, people: [], others: 0 };
+  /** `pending` holds messages from before a reload. */
+  enter(name, pending) {
+    const room = { name, last: 0, known: 0, isJoined: false, pending };
     this.rooms.set(name, room);
+    for (const message of pending) this.#page.pending(room, message, 'sending');
     this.#join(room);
   }
 
+  /** Returns an error message if the text cannot be queued. */
   say(room, text) {
-    const bytes = [...crypto.getRandomValues(new Uint8Array(16))];
-    const id = bytes.map((byte) => byte.toString(16).padStart(2, '0')).join('');
-    const line = { id, from: this.name, text, state: 'on its way' };
-    room.unsaid.set(id, { line, ask: { type: 'say', room: room.name, id, seen: room.last, text } });
-    if (room.unsaid.size === 1) this.#sayFirst(room);
-    this.changed(room);
+    if (bytesOf(text) > MAX_TEXT_BYTES) return `Not sent: ${explain('too_long')}.`;
+    if (room.pending.length >= MAX_PENDING) return `Not sent: ${MAX_PENDING} messages are already waiting.`;
+    const message = { id: randomId(), text };
+    room.pending.push(message);
+    this.#page.pending(room, message, 'sending');
+    if (room.pending.length === 1) this.#sendFirst(room);
+    this.#page.save();
   }
 
-  /** Whether older messages are kept than those that are shown. */
-  hasOlder(room) {
-    const first = room.lines.find((line) => line.number)?.number ?? 1;
-    return first > 1 && !room.isWhole;
+  get isReading() {
+    return this.#reading !== undefined;
   }
 
-  async readOlder(room) {
-    const first = room.lines.find((line) => line.number).number;
-    const answer = await fetch(`/rooms/${encodeURIComponent(room.name)}/messages?before=${first}`).catch(() => null);
-    if (!answer?.ok) return this.trouble('Older messages cannot be read now. Try again later.');
-    const { messages } = await answer.json();
-    room.isWhole = messages.length === 0;
-    room.lines.unshift(...(room.isWhole ? [{ note: 'The room keeps nothing older.' }] : messages));
-    this.changed(room);
-  }
-
-  // ---- The connection ---------------------------------------------------------------------------
-
-  #connect() {
-    if (this.#socket && this.#socket.readyState <= WebSocket.OPEN) return;
-    clearTimeout(this.#timer);
-    const socket = new WebSocket(location.origin.replace(/^http/, 'ws') + '/chat', 'chat.1');
-    this.#socket = socket;
-    socket.onopen = () => {
-      this.#failures = 0;
-      this.status(true);
-      for (const room of this.rooms.values()) this.#join(room);
-    };
-    socket.onmessage = ({ data }) => this.#hear(JSON.parse(data));
-    socket.onclose = () => this.#onGone(socket);
-  }
-
-  #onGone(socket) {
-    if (socket !== this.#socket) return;
-    this.#socket = null;
-    this.status(false);
-    for (const room of this.rooms.values()) {
-      room.isThere = false;
-      for (const unsaid of room.unsaid.values()) unsaid.toldAt = undefined;
+  /** One page of the messages before number `before`. Throws an Error that names the cause. */
+  async readOlder(room, before) {
+    if (!room.isJoined) throw new Error('there is no connection');
+    const timer = setTimeout(() => this.#connection.reconnect(), REQUEST_TIMEOUT_MS);
+    try {
+      return await new Promise((resolve, reject) => {
+        this.#reading = { resolve, reject };
+        this.#connection.send({ type: 'read', room: room.name, before });
+      });
+    } finally {
+      clearTimeout(timer);
+      this.#reading = undefined;
     }
-    const pause = Math.min(AGAIN_MS.first * 2 ** this.#failures++, AGAIN_MS.most);
-    this.#timer = setTimeout(() => this.#connect(), pause * (0.5 + Math.random() / 2));
   }
 
-  #giveUpOnSilence() {
-    const waiting = [...this.rooms.values()].flatMap((room) => [...room.unsaid.values()]);
-    const isLate = waiting.some(({ toldAt }) => toldAt < Date.now() - PATIENCE_MS);
-    if (!isLate || !this.#socket) return;
-    this.#socket.close();
-    this.#onGone(this.#socket);
+  // ---- Requests ---------------------------------------------------------------------------------
+
+  #join(room) {
+    const known = room.log === undefined ? {} : { log: room.log, after: room.last };
+    this.#request(room, { type: 'join', name: this.name, ...known });
   }
 
-  #tell(ask) {
-    if (this.#socket?.readyState === WebSocket.OPEN) this.#socket.send(JSON.stringify(ask));
+  #sendFirst(room) {
+    const [first] = room.pending;
+    if (!first || !room.isJoined) return;
+    const newest = Math.max(room.last, room.known);
+    if (first.log !== room.log) {
+      Object.assign(first, { log: room.log, seen: newest });
+      this.#page.save(); // before sending, so that a retry after a reload is recognized
+    }
+    this.#request(room, { type: 'say', id: first.id, seen: first.seen, text: first.text });
   }
 
-  #join({ name, log, last }) {
-    const known = log === undefined ? {} : { log, after: last };
-    this.#tell({ type: 'join', room: name, name: this.name, ...known });
+  #request(room, command) {
+    if (!this.#connection.isOpen) return;
+    this.#connection.send({ ...command, room: room.name });
+    this.#after(room, SLOW_MS, () => {
+      this.#connection.checkReadiness();
+      this.#after(room, REQUEST_TIMEOUT_MS - SLOW_MS, () => this.#connection.reconnect());
+    });
   }
 
-  #sayFirst(room) {
-    const [unsaid] = room.unsaid.values();
-    if (!unsaid || !room.isThere) return; // it is said once this is there
-    unsaid.toldAt = Date.now();
-    this.#tell(unsaid.ask);
+  #after(room, ms, action) {
+    clearTimeout(room.timer);
+    room.timer = setTimeout(action, ms);
   }
 
-  // ---- What the server says ---------------------------------------------------------------------
+  /** The message is no longer pending. With a `failure`, it stays on the page and shows it. */
+  #settle(room, id, failure) {
+    const index = room.pending.findIndex((message) => message.id === id);
+    if (index < 0) return;
+    const [message] = room.pending.splice(index, 1);
+    this.#page.settled(room, message, failure);
+    this.#page.save();
+    if (index > 0) return; // a duplicated tab has sent it
+    clearTimeout(room.timer);
+    this.#sendFirst(room);
+  }
 
-  #hear(told) {
-    if (told.type === 'misunderstood') return this.trouble(told.detail);
-    const room = this.rooms.get(told.room);
-    if (!room || !(told.type in this.#on)) return;
-    this.#on[told.type](room, told);
-    this.changed(room);
+  // ---- What the server sends --------------------------------------------------------------------
+
+  #receive(event) {
+    if (event.type === 'misunderstood') return this.#page.error(`The server rejected a request: ${event.detail}`);
+    if (event.type === 'page') return this.#reading?.resolve(event.messages);
+    const room = this.rooms.get(event.room);
+    if (room) this.#on[event.type]?.(room, event);
   }
 
   #on = {
     joined: (room, { log, first, last }) => {
-      if (room.log !== undefined && (room.log !== log || last < room.last)) {
-        room.lines.push({ note: 'The room has begun anew: what was said before is gone.' });
-        for (const { ask } of room.unsaid.values()) ask.seen = last;
-      } else if (room.log !== undefined && first > room.last + 1) {
-        room.lines.push({ note: `Messages ${room.last + 1} to ${first - 1} are gone: you were away for too long.` });
+      const isBack = room.log === log && last >= room.last;
+      if (isBack) {
+        const gap = `Messages ${room.last + 1} to ${first - 1} are no longer available.`;
+        if (first > room.last + 1) this.#page.note(room, gap);
+        if (last >= first) this.#page.note(room, 'While you were away');
+      } else if (room.log !== undefined) {
+        this.#page.reset(room);
+        for (const message of room.pending) message.log = undefined;
       }
-      if (room.log !== undefined && last >= first) room.lines.push({ note: 'While you were away' });
-      if (room.log === undefined) room.known = last; // what was said before one has come is not new
-      Object.assign(room, { log, last: first - 1, isThere: true });
-      this.#sayFirst(room);
+      Object.assign(room, { log, last: first - 1, known: last, isJoined: true, isBack });
+      clearTimeout(room.timer);
+      this.#page.cause('');
+      this.#sendFirst(room);
     },
 
-    message: (room, { number, id, from, text, at }) => {
-      if (number <= room.last) return; // from before a cut
+    message: (room, message) => {
+      const { number, id } = message;
+      if (number <= room.last) return;
       room.last = number;
-      if (number > room.known) room.unread++;
-      const line = room.unsaid.get(id)?.line ?? {};
-      if (room.unsaid.delete(id)) this.#sayFirst(room);
-      room.lines.push(Object.assign(line, { number, id, from, text, at, state: '' }));
+      const [first] = room.pending;
+      if (first?.seen === number - 1 && first.id !== id) first.seen = number; // certainly not ours
+      this.#page.message(room, message, room.isBack || number > room.known);
+      this.#page.cause('');
+      this.#settle(room, id);
     },
 
-    // The message itself comes, too, unless the room has dropped it since.
-    said: (room, { id, number }) => number <= room.last && this.#settle(room, id, 'said, and gone by now'),
+    // The message itself follows, unless it is older than what this connection receives.
+    said: (room, { id, number }) => number <= room.last && this.#settle(room, id),
 
     refused: (room, { id, reason }) => {
-      if (!id) return this.#refuseRoom(room, reason);
-      if (REFUSED_FOR_NOW.has(reason)) return setTimeout(() => this.#sayFirst(room), 1000);
-      this.#settle(room, id, `not said: ${reason.replaceAll('_', ' ')}`);
+      if (!room.isJoined) return this.#onJoinRejected(room, reason);
+      if (!id) return this.#reading?.reject(new Error(explain(reason)));
+      const [first] = room.pending;
+      if (id !== first?.id) return;
+      if (!TEMPORARY.has(reason)) return this.#settle(room, id, `Not sent: ${explain(reason)}.`);
+      this.#page.pending(room, first, `sending again: ${explain(reason)}`);
+      this.#after(room, 1000, () => this.#sendFirst(room));
     },
 
-    unknown: (room, { id }) => this.#settle(room, id, 'perhaps said: nobody can tell any more'),
+    unknown: (room, { id }) => this.#settle(room, id, 'Delivery unknown: the room has dropped that history.'),
 
-    presence: (room, { people, others }) => Object.assign(room, { people, others }),
+    presence: (room, presence) => this.#page.presence(room, presence),
   };
 
-  #refuseRoom(room, reason) {
-    if (reason === 'left') return;
+  #onJoinRejected(room, reason) {
+    const why = `Cannot join ${room.name}: ${explain(reason)}.`;
+    if (TEMPORARY.has(reason)) {
+      this.#page.cause(why);
+      return this.#after(room, 1000, () => this.#join(room));
+    }
+    clearTimeout(room.timer);
     this.rooms.delete(room.name);
-    this.trouble(
-      reason === 'no_server'
-        ? 'This is the broker. Open the page of a server to talk.'
-        : `You cannot enter ${room.name}: ${reason.replaceAll('_', ' ')}.`,
-    );
-  }
-
-  /** It stays where it is, and says why. */
-  #settle(room, id, state) {
-    const unsaid = room.unsaid.get(id);
-    if (!unsaid) return;
-    room.unsaid.delete(id);
-    room.lines.push(Object.assign(unsaid.line, { state }));
-    this.#sayFirst(room);
+    this.#page.removed(room);
+    this.#page.error([why, ...room.pending.map(({ text }) => `Not sent: ${text}`)].join(' '));
   }
 }

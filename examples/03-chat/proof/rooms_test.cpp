@@ -1,0 +1,145 @@
+// The broker in cases that operators cause: restarts, restored disks and deleted rooms.
+#include "rooms.hpp"
+
+#include <gtest/gtest.h>
+
+#include <chrono>
+
+namespace chat {
+namespace {
+
+class ChatBroker : public testing::Test {
+ protected:
+  ChatBroker() { restart(); }
+
+  void restart() {
+    const Config config{.self = core::NodeId{1},
+                        .members = {},
+                        .kept_messages = 3,
+                        .piece_bytes = 1,
+                        .snapshot_bytes = 1'000};
+    broker_ = Rooms(config, ++starts_);
+    unsynced_.clear();
+    step(core::Start<Protocol>{disk_, starts_});
+    sync();
+  }
+
+  Ready step(const Input& input) {
+    Ready ready;
+    broker_.step(now_, input, ready);
+    EXPECT_FALSE(broker_.check(true));
+    unsynced_.insert(unsynced_.end(), ready.writes.begin(), ready.writes.end());
+    return ready;
+  }
+
+  Ready sync_one() {
+    const auto write = unsynced_.front();
+    unsynced_.pop_front();
+    (write.lane == core::Lane::bulk ? disk_.last_bulk : disk_.last_control) = write.seq;
+    if (write.kind == core::WriteKind::log) disk_.log.push_back(write);
+    if (write.kind == core::WriteKind::begin) chunks_.clear();
+    if (write.kind == core::WriteKind::chunk) {
+      chunks_.insert(chunks_.end(), write.records.begin(), write.records.end());
+    }
+    if (write.kind == core::WriteKind::commit) {
+      disk_.snapshot = chunks_;
+      std::erase_if(disk_.log, [&](const auto& old) { return old.seq <= write.covers; });
+    }
+    return step(core::Persisted{write.lane, write.seq});
+  }
+
+  void sync() {
+    while (!unsynced_.empty()) sync_one();
+  }
+
+  Ready receive(const Letter& letter) {
+    return step(core::Receive<Protocol>{core::NodeId{2}, letter});
+  }
+
+  void say(const std::string& id, const std::string& room = "alps") {
+    receive(Forward{1, "Ann", Say{room, id, last_number, "Hi"}});
+  }
+
+  Joined position() {
+    const Ready ready = receive(Forward{1, {}, Join{"alps", "Ann", {}, {}}});
+    return std::get<Joined>(std::get<Answer>(ready.messages.at(0).message).result);
+  }
+
+  Ready delete_room() { return step(core::Request<Protocol>{{}, {}, Leave{"alps", true}}); }
+
+  core::Now now_;
+  core::Recovered<Protocol> disk_;
+  std::deque<core::Write<Protocol>> unsynced_;
+
+ private:
+  Rooms broker_{{}, 0};
+  std::uint64_t starts_ = 0;
+  std::vector<Record> chunks_;
+};
+
+TEST_F(ChatBroker, BoundsItsLogWhenRestartsComeBeforeSnapshots) {
+  for (int i = 0; i < 100; ++i) {
+    say(std::to_string(i));
+    sync();
+    restart();
+  }
+  EXPECT_EQ(position().last, 100U);
+  EXPECT_LT(disk_.log.size(), 20U);
+}
+
+TEST_F(ChatBroker, DetectsARollbackEvenAfterReusingTheNumber) {
+  const Log log = position().log;
+  say("new");
+  sync();
+  receive(Report{1, 1, {{"alps", log, 1, {}, 0, "new"}}});
+  EXPECT_EQ(position().log, log);
+  receive(Report{1, 2, {{"alps", log, 1, {}, 0, "lost"}}});
+  sync();
+  restart();
+  EXPECT_NE(position().log, log);
+  EXPECT_EQ(position().last, 1U);
+}
+
+TEST_F(ChatBroker, ServesAServerWhoseDiskWasRolledBack) {
+  receive(Report{5, 1, {}});
+  const Report older{2, 1, {{"alps", 0, 0, {}, 0}}};
+  EXPECT_TRUE(receive(older).messages.empty());
+  now_.mono += std::chrono::milliseconds(Config{}.silence_ms);
+  EXPECT_FALSE(receive(older).messages.empty());
+}
+
+TEST_F(ChatBroker, AcknowledgesADeletionOnlyWhenItIsDurable) {
+  say("before");
+  EXPECT_TRUE(delete_room().replies.empty());
+  say("during");
+  EXPECT_TRUE(sync_one().replies.empty());
+  EXPECT_EQ(sync_one().replies.at(0).result, Result(Left{"alps"}));
+  sync();
+  EXPECT_EQ(position().last, 0U);
+}
+
+TEST_F(ChatBroker, KeepsADeletionAtAnyPointOfASnapshot) {
+  int id = 0;
+  for (int progress = 0; progress < 10; ++progress) {
+    const Log old_log = position().log;
+    while (unsynced_.empty()) {  // until a snapshot begins
+      say(std::to_string(++id));
+      sync_one();
+    }
+    for (int i = 0; i < progress && !unsynced_.empty(); ++i) sync_one();
+    delete_room();
+    while (position().log == old_log) sync_one();
+    say("after");
+    sync();
+    const Joined expected{"alps", position().log, 1, 1};
+    restart();
+    EXPECT_EQ(position(), expected);
+    for (int i = 0; i < 30; ++i) say(std::to_string(++id), "lakes");  // causes another snapshot
+    sync();
+    restart();
+    EXPECT_EQ(position(), expected);
+  }
+}
+
+}  // namespace
+}  // namespace chat

@@ -67,6 +67,7 @@ class ClientInTypeScript(ChatTest):
         bob.say("three")
         ann.wait_for("Bob: three")
         bob.wait_for("Ann: two")
+        bob.wait_for("Bob: three")
         self.assertEqual(sorted(bob.heard()), ["Ann: one", "Ann: two", "Bob: three"])
         wait_for(lambda: ann.heard() == bob.heard(), "the same order for both")
 

@@ -9,9 +9,10 @@
 import { isUtf8 } from "node:buffer";
 import { createHash, randomInt } from "node:crypto";
 import * as fs from "node:fs";
-import { createServer } from "node:http";
-import type { IncomingMessage, ServerResponse } from "node:http";
+import { createServer, STATUS_CODES } from "node:http";
+import type { IncomingMessage } from "node:http";
 import { extname } from "node:path";
+import * as querystring from "node:querystring";
 import { createInterface } from "node:readline";
 import type { Duplex } from "node:stream";
 import { fileURLToPath } from "node:url";
@@ -36,13 +37,14 @@ class Room {
 class Chat {
   private config: Json;
   private log = 1; // names the disk
+  private roomLogs = new Map<string, number>(); // replaces it for rooms that were once deleted
   private rooms = new Map<string, Room>();
   private slow = new Set<string>(); // connections that have not taken yet what they were sent
   private saving: { write: number; asked: Asked; message: Message }[] = [];
   private lastWrite = 0;
   private persisted = 0;
   private at = 0; // seconds since 1970
-  private ready: Record<string, Json[]> = {};
+  private ready: Record<string, (Json | string)[]> = {};
 
   constructor(config: Json) {
     this.config = config;
@@ -55,6 +57,7 @@ class Chat {
     if (input.type === "request") this.onCommand(input as Asked);
     if (input.type === "persisted") this.persisted = Number(input.seq);
     if (input.type === "backlog") this.onBacklog(input.session, input.full);
+    if (input.type === "opened") this.onOpened(input); // from Server alone, which has saved it already
     if (input.type === "closed") {
       this.slow.delete(input.session);
       for (const name of [...this.rooms.keys()]) this.leave(input.session, name);
@@ -72,12 +75,24 @@ class Chat {
     this.lastWrite = this.persisted = Number(recovered.last_control);
     for (const record of recovered.log.flatMap((write: Json) => write.records)) {
       if (record.type === "opened") {
-        this.log = record.log;
+        this.onOpened(record);
       } else {
         const room = this.roomOf(record.room);
         room.messages.push(record);
         room.numbers.set(record.id, record.number);
       }
+    }
+  }
+
+  // Starts a new log for one room, deleting its messages, or for all rooms, keeping theirs.
+  private onOpened({ log, room }: Json): void {
+    if (room === undefined) {
+      this.log = log;
+      this.roomLogs.clear();
+    } else {
+      this.roomLogs.set(room, log);
+      this.ready.closes.push(...this.roomOf(room).readers.keys());
+      this.rooms.delete(room);
     }
   }
 
@@ -90,6 +105,8 @@ class Chat {
       this.join(asked);
     } else if (command.type === "say") {
       this.say(asked);
+    } else if (command.type === "read") {
+      this.reply(asked, { type: "page", messages: this.read(command) });
     } else {
       this.leave(session, command.room);
       this.reply(asked, { type: "left", room: command.room });
@@ -97,31 +114,42 @@ class Chat {
   }
 
   private refusal(session: string, { type, room, name, id, text }: Json): string | undefined {
-    const { max_name_bytes, max_text_bytes, max_rooms } = this.config;
-    const names = [room, name, id].filter((one) => one !== undefined);
-    const fit = names.every((one) => one !== "" && Buffer.byteLength(one) <= max_name_bytes);
-    if (!fit || type === "read") return "invalid"; // it has no pages of old messages
+    const { max_name_bytes, max_text_bytes, max_rooms, max_joined } = this.config;
+    const isName = (one: string) => one !== "" && Buffer.byteLength(one) <= max_name_bytes;
+    const count = (matches: (one: Room) => boolean) => [...this.rooms.values()].filter(matches).length;
+    if (!isName(room) || (type === "join" && !isName(name))) return "invalid";
     const known = this.rooms.get(room);
-    if (type === "join" && !known && this.rooms.size >= max_rooms) return "too_many_rooms";
+    if (type === "join" && !known?.readers.has(session)) {
+      return count((one) => one.readers.has(session)) >= max_joined ? "too_many_rooms" : undefined;
+    }
     if (type !== "say") return undefined;
     if (!known?.readers.has(session)) return "not_in_room";
+    if (!isName(id) || text === "") return "invalid";
     if (Buffer.byteLength(text) > max_text_bytes) return "too_long";
-    return text === "" ? "invalid" : undefined;
+    const isFull = known.numbers.size === 0 && count((one) => one.numbers.size > 0) >= max_rooms;
+    return isFull ? "too_many_rooms" : undefined;
   }
 
-  // Who comes back says which message it had last. Others get the last few.
+  read({ room, before = Infinity }: Json): Json[] {
+    const messages = this.rooms.get(room)?.messages ?? [];
+    const end = Math.max(0, Math.min(messages.length, before - 1));
+    return messages.slice(Math.max(0, end - this.config.shown_messages), end).map(({ type: _, ...rest }) => rest);
+  }
+
+  // A returning client resumes at its offset. Others get the last few.
   private join(asked: Asked): void {
-    const { room: name, name: person, log, after } = asked.command;
+    const { room: name, name: person, after } = asked.command;
     const room = this.roomOf(name);
     const last = room.messages.length;
-    const goesOn = after !== undefined && log === this.log;
-    const has = goesOn ? Math.min(last, after) : Math.max(0, last - this.config.shown_messages);
+    const log = this.roomLogs.get(name) ?? this.log;
+    const goesOn = after !== undefined && after <= last && (asked.command.log ?? log) === log;
+    const has = goesOn ? after : Math.max(0, last - this.config.shown_messages);
     room.readers.set(asked.session, { name: person, next: has + 1, knowsWhoIsThere: false });
-    this.reply(asked, { type: "joined", room: name, log: this.log, first: has + 1, last });
+    this.reply(asked, { type: "joined", room: name, log, first: has + 1, last });
     this.onOtherPeople(name);
   }
 
-  // Who says it again, without an answer, gets the number that it has.
+  // A retry with a known ID gets the original number.
   private say(asked: Asked): void {
     const { room: name, id, text } = asked.command;
     const room = this.roomOf(name);
@@ -151,7 +179,7 @@ class Chat {
     }
   }
 
-  // Sends each reader what it lacks, whether old or new. Who reads slowly gets it later.
+  // Sends each reader what it lacks. Slow readers catch up later.
   private serve(name: string, room: Room): void {
     const names = [...room.readers.values()].map((reader) => reader.name);
     const people = [...new Set(names)].sort(byBytes);
@@ -205,6 +233,7 @@ async function talkWithTheSimulator(): Promise<void> {
 // ---- WebSockets, as much of RFC 6455 as a server needs ------------------------------------------
 
 const [TEXT, BINARY, CLOSE, PING, PONG] = [1, 2, 8, 9, 10];
+const CLOSE_CODES = [[1000, 1003], [1007, 1014], [3000, 4999]];
 const MAX_BYTES = 64 << 10; // of a text from a client; and of what waits for one that reads slowly
 const SILENCE_MS = 20_000; // then a client is asked whether it is still there
 
@@ -222,12 +251,12 @@ class WebSocket {
     this.stream = stream;
     this.onText = onText;
     const key = `${request.headers["sec-websocket-key"]}258EAFA5-E914-47DA-95CA-C5AB0DC85B11`;
-    const offered = (request.headers["sec-websocket-protocol"] ?? "").split(/ *, */);
     const lines = ["HTTP/1.1 101 Switching Protocols", "Upgrade: websocket", "Connection: Upgrade",
       `Sec-WebSocket-Accept: ${createHash("sha1").update(key).digest("base64")}`];
-    if (offered.includes("chat.1")) lines.push("Sec-WebSocket-Protocol: chat.1");
+    if (request.headers["sec-websocket-protocol"]) lines.push("Sec-WebSocket-Protocol: chat.1");
     stream.write(`${lines.join("\r\n")}\r\n\r\n`);
     stream.on("data", (data: Buffer) => this.onData(data));
+    stream.on("drain", () => stream.resume());
   }
 
   send(payload: Buffer | string, kind = TEXT): void {
@@ -237,10 +266,11 @@ class WebSocket {
     head[1] = head.length === 2 ? body.length : head.length === 4 ? 126 : 127;
     if (head.length === 4) head.writeUInt16BE(body.length, 2);
     if (head.length === 10) head.writeBigUInt64BE(BigInt(body.length), 2);
-    if (this.stream.writable) this.stream.write(Buffer.concat([head, body]));
+    // A client that does not read gets no more responses queued.
+    if (this.stream.writable && !this.stream.write(Buffer.concat([head, body]))) this.stream.pause();
   }
 
-  private close(code: number, why: string): void {
+  close(code: number, why: string): void {
     this.send(Buffer.concat([Buffer.from([code >> 8, code & 0xff]), Buffer.from(why)]), CLOSE);
     this.stream.removeAllListeners("data").resume().end(); // nothing more is listened to
   }
@@ -255,11 +285,11 @@ class WebSocket {
       const start = 6 + (short === 127 ? 8 : short === 126 ? 2 : 0); // of what is said
       const isKnown = [0, TEXT, BINARY, CLOSE, PING, PONG].includes(kind) && !(first & 0x70);
       const isControlInParts = kind >= CLOSE && (short > 125 || !isLast);
-      if (!isKnown || second < 0x80) return this.close(1002, "that is no frame of a client");
-      if (isControlInParts) return this.close(1002, "a control frame is short and whole");
+      if (!isKnown || second < 0x80) return this.close(1002, "unmasked frame, or reserved bit or opcode");
+      if (isControlInParts) return this.close(1002, "long or fragmented control frame");
       if (this.unread.length < start) return;
       const size = short < 126 ? short : Number(`0x${this.unread.toString("hex", 2, start - 4)}`);
-      if (size > MAX_BYTES) return this.close(1009, "that is too long");
+      if (size > MAX_BYTES) return this.close(1009, "message exceeds 64 KiB");
       if (this.unread.length < start + size) return;
       const mask = this.unread.subarray(start - 4, start);
       const masked = this.unread.subarray(start, start + size);
@@ -272,30 +302,36 @@ class WebSocket {
     if (kind === PING) return this.send(payload, PONG);
     if (kind === PONG) return;
     if (kind === CLOSE) {
-      this.send(payload.subarray(0, 2), CLOSE);
-      return void this.stream.end();
+      const code = payload.length === 0 ? 1000 : payload.readUIntBE(0, Math.min(2, payload.length));
+      const isValid = CLOSE_CODES.some(([from, to]) => from <= code && code <= to);
+      if (!isValid) return this.close(1002, "invalid close code");
+      return isUtf8(payload.subarray(2)) ? this.close(code, "") : this.close(1007, "invalid UTF-8");
     }
-    if (kind === BINARY) return this.close(1003, "only texts are understood here");
+    if (kind === BINARY) return this.close(1003, "only text frames are accepted");
     const begins = this.parts.length === 0;
-    if ((kind === TEXT) !== begins) return this.close(1002, "a text begins once, and then goes on");
-    this.parts.push(payload);
+    if ((kind === TEXT) !== begins) return this.close(1002, "fragments out of order");
+    if (begins || payload.length > 0) this.parts.push(payload);
     this.bytes += payload.length;
-    if (this.bytes > MAX_BYTES) return this.close(1009, "that is too long");
+    if (this.bytes > MAX_BYTES) return this.close(1009, "message exceeds 64 KiB");
     if (!isLast) return;
     const whole = Buffer.concat(this.parts);
     [this.parts, this.bytes] = [[], 0];
-    if (!isUtf8(whole)) return this.close(1007, "that is not UTF-8");
+    if (!isUtf8(whole)) return this.close(1007, "invalid UTF-8");
     this.onText(whole.toString());
   }
 }
 
 // ---- The server: the same core, with real people ------------------------------------------------
 
-const CONFIG = { shown_messages: 500, max_rooms: 250, max_name_bytes: 64, max_text_bytes: 4_000 };
+const CONFIG = { shown_messages: 50, max_rooms: 250, max_joined: 20, max_name_bytes: 64, max_text_bytes: 4_000 };
 const MAX_CONNECTIONS = 1_000;
-const COMMANDS = new Map([["join", ["room", "name"]], ["leave", ["room"]],
-  ["say", ["room", "id", "seen", "text"]]]);
-const NUMBERS = ["seen", "log", "after"];
+const COMMANDS = new Map([["join", ["room", "name", "log", "after"]], ["leave", ["room"]],
+  ["read", ["room", "before"]], ["say", ["room", "id", "seen", "text"]]]);
+const OPTIONAL = ["log", "after", "before"];
+const NUMBERS = ["seen", ...OPTIONAL];
+const WRITE_MODIFIERS = ["if", "if-match", "if-none-match", "if-unmodified-since", "range", "content-range",
+  "content-encoding", "idempotency-key"];
+const FORWARDING = ["forwarded", "x-forwarded-for", "x-forwarded-proto"];
 const TYPES = new Map([[".html", "text/html"], [".css", "text/css"], [".js", "text/javascript"]]);
 
 // Throws an Error: it is none.
@@ -303,16 +339,38 @@ function commandIn(text: string): Json {
   const told = JSON.parse(text);
   const members = COMMANDS.get(told?.type);
   if (!members) throw new Error(`type must be one of ${[...COMMANDS.keys()].join(", ")}`);
-  const given = ["log", "after"].filter((name) => (told[name] ?? undefined) !== undefined);
-  for (const name of [...members, ...given]) {
+  const unknown = Object.keys(told).find((name) => name !== "type" && !members.includes(name));
+  if (unknown !== undefined) throw new Error(`unknown field ${JSON.stringify(unknown)}`);
+  for (const name of members.filter((one) => one in told || !OPTIONAL.includes(one))) {
     const value = told[name];
-    const isNumber = Number.isInteger(value) && value >= 0 && value < 2 ** 32;
-    const kind = NUMBERS.includes(name) ? "number" : "text";
-    if (kind === "number" ? !isNumber : typeof value !== "string") {
-      throw new Error(`${name} must be a ${kind}`);
+    if (NUMBERS.includes(name)) {
+      const isValid = Number.isInteger(value) && value >= 0 && value < 2 ** 32;
+      if (!isValid) throw new Error(`${name} must be an integer from 0 to 4294967295`);
+    } else if (typeof value !== "string" || !value.isWellFormed()) {
+      throw new Error(`${name} must be a string of valid Unicode`);
     }
   }
-  return Object.fromEntries(["type", ...members, ...given].map((name) => [name, told[name]]));
+  return told;
+}
+
+type Reply = { status: number; headers?: Record<string, string>; body?: string };
+
+function problem(status: number, detail: string, headers = {}): Reply {
+  const body = JSON.stringify({ type: "about:blank", title: STATUS_CODES[status], status, detail });
+  return { status, headers: { "Content-Type": "application/problem+json", ...headers }, body };
+}
+
+// RFC 6455, section 4.2.1. Node has checked the Connection header if `isUpgrade`.
+function handshake({ headers, httpVersion }: IncomingMessage, isUpgrade: boolean): Reply {
+  const isWebSocket = isUpgrade && headers.upgrade?.toLowerCase().split(/\s*,\s*/).includes("websocket");
+  const offered = (headers["sec-websocket-protocol"] || "chat.1").split(/\s*,\s*/);
+  if (!isWebSocket || !offered.includes("chat.1") || headers["sec-websocket-version"] !== "13") {
+    const detail = "This path requires a WebSocket of version 13, with subprotocol chat.1 or none.";
+    return problem(426, detail, { Upgrade: "websocket", "Sec-WebSocket-Version": "13" });
+  }
+  const hasKey = /^[A-Za-z0-9+/]{22}==$/.test(headers["sec-websocket-key"] ?? "");
+  if (httpVersion === "1.1" && headers.host && hasKey) return { status: 101 };
+  return problem(400, "The handshake requires HTTP/1.1, a Host and a 16-byte Sec-WebSocket-Key.");
 }
 
 class Server {
@@ -321,15 +379,18 @@ class Server {
   private lastSession = 0;
   private file: number | undefined;
 
-  constructor(path: string | undefined) {
+  constructor(path: string | undefined, restored: boolean) {
     this.file = path === undefined ? undefined : fs.openSync(path, "a+");
-    let records = path === undefined ? [] : this.readFile(path);
-    if (records.length === 0) {
-      records = [{ type: "opened", log: randomInt(1, 2 ** 32) }];
-      this.save(records);
-    }
+    const records = path === undefined ? [] : this.readFile(path);
+    if (restored || records.length === 0) records.push(this.openLog());
     this.tell({ type: "start", recovered: { log: [{ records }], last_control: "0" } });
     setInterval(() => this.watch(), 100);
+  }
+
+  private openLog(room?: string): Json {
+    const opened = { type: "opened", log: randomInt(1, 2 ** 32), room };
+    this.save([opened]);
+    return opened;
   }
 
   // Half a line at the end is of a write that a crash cut off: nobody was told of it.
@@ -343,13 +404,13 @@ class Server {
       fs.ftruncateSync(this.file!, end);
       return records;
     } catch {
-      throw new Error(`${path} is damaged, or not from a server like this. Name another file`);
+      throw new Error(`${path} is damaged or not a chat file. Nothing was changed. Use another --file`);
     }
   }
 
   private save(records: Json[]): void {
     if (this.file === undefined) return;
-    fs.writeSync(this.file, records.map((record) => `${JSON.stringify(record)}\n`).join(""));
+    fs.appendFileSync(this.file, records.map((record) => `${JSON.stringify(record)}\n`).join(""));
     fs.fsyncSync(this.file);
   }
 
@@ -360,6 +421,7 @@ class Server {
     for (const { sessions, event } of ready.pushes) {
       for (const session of sessions) this.send(session, event);
     }
+    for (const session of ready.closes) this.sockets.get(session)?.close(1013, "The room was deleted.");
     for (const { seq, records } of ready.writes) {
       this.save(records);
       this.tell({ type: "persisted", lane: "control", seq });
@@ -388,16 +450,52 @@ class Server {
     }
   }
 
-  // A page of another site may not talk here in the name of who has opened it.
+  shutDown(): void {
+    for (const socket of this.sockets.values()) socket.close(1001, "The server is shutting down.");
+    setImmediate(() => process.exit(0));
+  }
+
+  route(request: IncomingMessage, isUpgrade: boolean): Reply {
+    const { method, url = "", headers: { origin, host = "" } } = request;
+    const [path] = url.split("?");
+    if (path === "/chat" && origin !== undefined && URL.parse(origin)?.host !== host.toLowerCase()) {
+      return problem(403, "Origin does not match Host. A proxy must forward the Host header, with its port.");
+    }
+    const room = /^\/rooms\/([^/]+)$/.exec(path);
+    if (room && method !== "DELETE") return problem(405, "Use DELETE.", { Allow: "DELETE" });
+    if (room) return this.deleteRoom(querystring.unescape(room[1]), request);
+    if ((path === "/chat" || path === "/ready") && this.sockets.size >= MAX_CONNECTIONS) {
+      return problem(503, "The server has too many connections. Retry later.");
+    }
+    if (method !== "GET" && (method !== "HEAD" || path === "/chat")) return problem(405, "Use GET.", { Allow: "GET" });
+    if (path === "/health" || path === "/ready") {
+      const body = JSON.stringify({ status: path === "/health" ? "ok" : "ready" });
+      return { status: 200, headers: { "Content-Type": "application/json" }, body };
+    }
+    return path === "/chat" ? handshake(request, isUpgrade) : pageFile(path);
+  }
+
+  private deleteRoom(room: string, { headers, socket }: IncomingMessage): Reply {
+    const isLocal = ["127.0.0.1", "::1", "::ffff:127.0.0.1"].includes(socket.remoteAddress ?? "");
+    if (!isLocal || ["origin", ...FORWARDING].some((name) => name in headers)) {
+      return problem(403, "Rooms can be deleted only from this machine, without a browser or proxy.");
+    }
+    const unsupported = WRITE_MODIFIERS.find((name) => name in headers);
+    if (unsupported) return problem(400, `The ${unsupported} header is not supported. Nothing was changed.`);
+    if (this.chat.read({ room }).length === 0) return problem(404, "No such room.");
+    this.tell(this.openLog(room));
+    return { status: 204 };
+  }
+
   onUpgrade(request: IncomingMessage, stream: Duplex): void {
     stream.on("error", () => {}); // it closes then
     stream.on("end", () => stream.end());
-    const { origin, host, "sec-websocket-key": key } = request.headers;
-    const isElsewhere = origin !== undefined && URL.parse(origin)?.host !== host;
-    const isFull = this.sockets.size >= MAX_CONNECTIONS;
-    if (request.url !== "/chat" || !key || isElsewhere || isFull) {
-      const status = isElsewhere ? "403 Forbidden" : isFull ? "503 Busy" : "404 Not Found";
-      return void stream.end(`HTTP/1.1 ${status}\r\nConnection: close\r\n\r\n`);
+    stream.on("finish", () => setTimeout(() => stream.destroy(), 5_000));
+    const { status, headers, body = "" } = this.route(request, true);
+    if (status !== 101) {
+      const all = { ...headers, Connection: "close", "Content-Length": Buffer.byteLength(body) };
+      const lines = Object.entries(all).map(([name, value]) => `${name}: ${value}\r\n`);
+      return void stream.resume().end(`HTTP/1.1 ${status} ${STATUS_CODES[status]}\r\n${lines.join("")}\r\n${body}`);
     }
     const session = String(++this.lastSession);
     this.sockets.set(session, new WebSocket(request, stream, (text) => this.onText(session, text)));
@@ -412,38 +510,41 @@ class Server {
     try {
       command = commandIn(text);
     } catch (error) {
-      return this.send(session, { type: "misunderstood", detail: (error as Error).message });
+      return this.send(session, { type: "misunderstood", detail: (error as Error).message.toWellFormed() });
     }
     this.tell({ type: "request", session, request: "0", command });
   }
 }
 
 // The page to talk in, which the servers in C++ have, too.
-function onRequest(request: IncomingMessage, response: ServerResponse): void {
-  const found = /^\/(page\/)?([a-z_]+\.(?:css|js))$/.exec(request.url ?? "");
+function pageFile(path: string): Reply {
+  const found = /^\/(page\/)?([a-z_]+\.(?:css|js))$/.exec(path);
   const folder = found?.[1] ? "../../lib/page/" : "programs/page/";
   const file = fileURLToPath(new URL(folder + (found?.[2] ?? "client.html"), import.meta.url));
-  if ((found || request.url === "/") && fs.existsSync(file)) {
-    response.setHeader("Content-Type", `${TYPES.get(extname(file))}; charset=utf-8`);
-    response.end(fs.readFileSync(file));
-  } else {
-    response.writeHead(404).end("There is nothing here. The WebSocket is at /chat.\n");
-  }
+  if (!(found || path === "/") || !fs.existsSync(file)) return problem(404, "No such path. The WebSocket is at /chat.");
+  const headers = { "Content-Type": `${TYPES.get(extname(file))}; charset=utf-8` };
+  return { status: 200, headers, body: fs.readFileSync(file, "utf8") };
 }
 
-const USAGE = `node server.ts [--port 4310] [--host 127.0.0.1] [--file FILE]
+const USAGE = `node server.ts [--port 4310] [--host 127.0.0.1] [--file FILE] [--restored]
 
-A chat server: rooms, numbers, and who is there. It keeps the messages in FILE; without one they are
-gone when it ends. Without flags, and with a pipe for its input, it is a core:
-./lab sim chat --core 'node server.ts'`;
+A chat server with rooms, ordered history and presence. It stores messages in FILE, or else in memory
+only. Use --restored once after restoring FILE from a backup. With no flags and piped input, it runs
+as a simulator core: ./lab sim chat --core 'node server.ts'`;
 
 function main(): void {
   const text = { type: "string" } as const;
-  const options = { port: text, host: text, file: text, help: { type: "boolean" } as const };
-  const { port = "4310", host = "127.0.0.1", file, help } = parseArgs({ options }).values;
+  const toggle = { type: "boolean" } as const;
+  const options = { port: text, host: text, file: text, restored: toggle, help: toggle };
+  const { port = "4310", host = "127.0.0.1", file, restored = false, help } = parseArgs({ options }).values;
   if (help) return console.log(USAGE);
-  const server = new Server(file);
-  const http = createServer(onRequest).on("error", fail);
+  const server = new Server(file, restored);
+  for (const signal of ["SIGINT", "SIGTERM"]) process.on(signal, () => server.shutDown());
+  const http = createServer((request, response) => {
+    const { status, headers, body } = server.route(request, false);
+    response.writeHead(status, headers).end(body);
+  });
+  http.setTimeout(SILENCE_MS).on("error", fail);
   http.on("upgrade", (request, stream, begun) => {
     stream.unshift(begun);
     server.onUpgrade(request, stream);

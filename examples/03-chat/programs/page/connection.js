@@ -28,7 +28,8 @@ export class Connection {
   /** @type {WebSocket | undefined} */
   #socket;
   #failures = 0;
-  #timer = 0; // for the next attempt, heartbeat or timeout
+  /** @type {ReturnType<typeof setTimeout> | undefined} for the next attempt, heartbeat or timeout */
+  #timer;
   #events;
 
   /** @param {{opened(): void, closed(): void, received(event: object): void, cause(text: string): void}} events */

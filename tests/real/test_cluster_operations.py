@@ -124,6 +124,7 @@ class Headers(Mistakes):
         self.assertEqual(old["Raft-Session"], new["Raft-Session"])
         self.assertEqual(node.put("a", "1", new)[0], 204)
         self.assertEqual(node.put("b", "2", old)[0], 410)
+        self.assertEqual(node.put("b", "2", {"Raft-Cluster": new["Raft-Cluster"]})[0], 400)
 
     def test_headers_that_change_a_write_are_honored_or_rejected(self):
         node = self.cluster(1).wait_for_leader()

@@ -132,6 +132,9 @@ Asking show_part(const ToldRaft&, const Places& places, const HttpRequest&) {
 std::optional<net::HttpResponse> check_cluster(const Raft& core, const HttpRequest& request) {
   const auto expected = api::number_header_in(request, "Raft-Cluster");
   if (!expected) return bad_request(expected.error()).error();
+  if (*expected && request.header("Raft-Session").empty()) {
+    return bad_request("Raft-Cluster requires Raft-Session.").error();
+  }
   const std::optional<core::ClusterId> own = core.members().cluster;
   if (!*expected || (own && own->value == **expected)) return {};
   return response_to(core, {}, Refused{own ? Refusal::session_expired : Refusal::no_leader});

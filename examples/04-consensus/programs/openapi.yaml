@@ -449,7 +449,7 @@ components:
     Cluster:
       name: Raft-Cluster
       in: header
-      description: The cluster that opened the session. Any other cluster responds with 410.
+      description: The cluster that opened the session. Any other responds with 410. Requires Raft-Session.
       schema: {type: integer, minimum: 1, maximum: 18446744073709551615}
 
   requestBodies:

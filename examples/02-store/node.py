@@ -8,31 +8,24 @@ simulator as well as on a real machine. core/messages.hpp says what is in each m
 
 import json
 import sys
+from bisect import bisect_right
+from collections.abc import Iterator
 from dataclasses import dataclass, field
+from itertools import islice
 from typing import Any
 
-HELP = """One node of the store, in Python. Its host gives it a disk and a network.
-In the simulator, and three nodes for real:
+import messages
+from messages import BANNED, NEVER, UNSEEN, Entry, Json, Version, can_follow, fingerprint_of, size_of
+
+HELP = """One node of the store, in Python. It needs a host, which provides its disk and network.
+Run it in the simulator, or as three real nodes:
   ./lab sim store --core 'python3 examples/02-store/node.py' --seeds 0..19
   ./lab up store --core 'python3 examples/02-store/node.py'
-The same by hand, each in a terminal of its own, with --id 1, 2 and 3:
+Or start each node in its own terminal, with --id 1, 2 and 3:
   build/release/examples/02-store/node --core 'python3 examples/02-store/node.py' --id 1 \\
     --peers 1=127.0.0.1:4211,2=127.0.0.1:4212,3=127.0.0.1:4213"""
 
-Json = dict[str, Any]
 MS = 1000  # times are in microseconds; on a line they are strings, as all numbers of 64 bits are
-
-
-@dataclass(frozen=True, order=True)
-class Version:
-    """Which of two values is newer: by the leader's epoch, then by the leader's count of writes."""
-
-    epoch: int = 0
-    number: int = 0
-
-
-NEVER = Version()  # of a key that nobody has written
-Entry = Json  # one write: key, version and value, in base64. Without a value the key was deleted
 
 
 @dataclass
@@ -41,6 +34,7 @@ class Operation:
 
     caller: Json  # a client's session and request, or the node that forwards, and its number
     until: int
+    asked_at: int
     newest: Entry  # that was heard of
     writes: bool = False
     nodes_needed: int = 0
@@ -54,44 +48,25 @@ class Neighbour:
     heard_at: int
     said: Json = field(default_factory=dict)  # its last heartbeat
     compared_to: str = ""  # the key up to which their copies were compared
-
-
-def size_of(entry: Entry) -> int:
-    return 64 + len(entry["key"]) + len(entry.get("value", "")) * 3 // 4  # about, in bytes
-
-
-def fingerprint_of(entry: Entry) -> int:
-    """Of its key and version."""
-    key, version = entry["key"].encode(), entry["version"]
-    words = [int.from_bytes(key[at : at + 8], "big") for at in range(0, len(key), 8)]
-    fingerprint = 0
-    for word in (len(key), *words, version.epoch, version.number):
-        fingerprint = mix(fingerprint ^ word)
-    return fingerprint
-
-
-def mix(number: int) -> int:
-    """Scrambles 64 bits (the finalizer of SplitMix64)."""
-    most = 2**64 - 1
-    number = number + 0x9E3779B97F4A7C15 & most
-    number = (number ^ number >> 30) * 0xBF58476D1CE4E5B9 & most
-    number = (number ^ number >> 27) * 0x94D049BB133111EB & most
-    return number ^ number >> 31
+    compare_at: int = 0  # the next scan starts no earlier
+    scanned_copies: str = "0"  # its fingerprint when the last scan started
 
 
 class Node:
-    def __init__(self, config: Json) -> None:
+    def __init__(self, config: Json, seed: str = "0") -> None:
         self.config = config
         self.id: int = config["self"]
         self.nodes: list[int] = [member["id"] for member in config["members"]]
-        self.majority = len(self.nodes) // 2 + 1
+        self.is_forming = config.get("new_cluster", False)  # until all nodes have the same copies
         self.now = 0  # of this step
         self.ready: Json = {}  # what it wants done
 
         # What this node has on disk.
         self.copies: dict[str, Entry] = {}
+        self.keys: list[str] = []  # of the copies; sorted on demand
         self.fingerprint = 0  # of them all
         self.stored_bytes = 0
+        self.scan: Json = {}  # in progress: the node, where the chunk starts, and its deadline until it arrives
 
         # Who leads.
         self.epoch = 0  # the highest that this node has heard of
@@ -109,16 +84,19 @@ class Node:
         self.last_forwarded: dict[int, int] = {}  # by whom; a number, in this epoch
 
         # The disk.
-        self.room = True
-        self.last_write = self.last_persisted = self.last_bulk_write = 0
+        self.room, self.is_stalled, self.disk_fault = True, False, ""
+        self.unsaved_bytes = self.disk_progress_at = 0
+        self.position = {**UNSEEN, "run": seed}
+        self.positions = [UNSEEN] * len(self.nodes)  # of all disks, as last seen
+        self.saved_positions: list[Json] = []
+        self.last_write = self.last_bulk_write = 0
         self.saving: list[tuple[int, Json, int, Json]] = []  # write, record, whom to tell what
         self.log_bytes = 0  # since the last snapshot
-        self.is_snapshot_saved = True
+        self.snapshot: Json = {}  # in progress: the last write that it covers, and the last key saved
 
     def answer(self, told: Json) -> Json:
         self.now = int(told["now"]["mono"])
-        lists = ("writes", "loads", "messages", "replies", "pushes", "closes")
-        self.ready = {name: [] for name in lists}
+        self.ready = {name: [] for name in ("writes", "loads", "messages", "replies", "pushes", "closes")}
         self.step(told["input"])
         return {"ready": self.ready, "next_timeout": str(self.beat_at)}
 
@@ -126,7 +104,7 @@ class Node:
         if given["type"] == "start":
             self.on_start(given, given["recovered"])
         elif given["type"] == "receive":
-            self.on_message(given["from"], given["message"])
+            self.on_receive(given["from"], given["message"])
         elif given["type"] == "request":
             self.on_request(given, given["command"])
         elif given["type"] == "persisted":
@@ -139,14 +117,32 @@ class Node:
     def on_start(self, start: Json, disk: Json) -> None:
         for record in disk["snapshot"]:
             self.take(record)
-        for write in disk["log"]:
-            for record in write["records"]:
-                self.take(record)
+        for record in (record for write in disk["log"] for record in write["records"]):
+            self.take(record)
+            self.log_bytes += size_of(record)
+        for entry in self.copies.values():  # it may have missed the election of that epoch
+            self.see_epoch(entry["version"].epoch)
+        self.saved_positions = list(self.positions)
+        if self.is_forming or len(self.positions) != len(self.nodes):
+            self.is_forming, self.positions = True, [UNSEEN] * len(self.nodes)
+        last = disk["last_control"]
+        self.position |= {"incarnation": start["incarnation"], "recovered": last, "acknowledged": last}
         self.last_number = int(start["incarnation"]) << 32  # so that no number is used twice
-        self.last_write = self.last_persisted = int(disk["last_control"])
+        self.last_write = int(disk["last_control"])
         self.last_bulk_write = int(disk["last_bulk"])
         self.beat_at = self.steady_since = self.now
         self.ready["peers"] = [one for one in self.config["members"] if one["id"] != self.id]
+
+    def on_receive(self, sender: int, message: Json) -> None:
+        """Any message shows that its sender is alive: heartbeats can be queued behind large values."""
+        if sender in self.neighbours:
+            if not self.hears(sender):
+                self.neighbours[sender].compare_at = self.now  # it is back, so catch up at once
+            self.neighbours[sender].heard_at = self.now
+        elif message["type"] == "ask":
+            return  # its first heartbeat may reveal that this disk was rolled back
+        if sender in self.nodes and self.positions[self.id - 1] != BANNED:
+            self.on_message(sender, message)
 
     def on_message(self, sender: int, message: Json) -> None:
         """The handler of "replicate" is on_replicate, and so on."""
@@ -170,29 +166,39 @@ class Node:
     def beat(self) -> None:
         """I am alive."""
         self.beat_at = self.now + self.config["heartbeat_ms"] * MS
+        self.check_disk()
         self.give_up_waiting()
         if self.heard() < self.majority:
             self.steady_since = self.now
         if self.should_stand():
             self.stand()
-        self.tell_others("heartbeat", epoch=str(self.epoch), leader=self.leader(),
+        positions = [self.position if node == self.id else self.positions[node - 1] for node in self.nodes]
+        fault = {"disk_fault": self.disk_fault} if self.disk_fault else {}
+        self.tell_others("heartbeat", epoch=str(self.epoch), leader=self.leader(), positions=positions, **fault,
                          hears_majority=self.heard() >= self.majority, copies=str(self.fingerprint))
 
     def on_heartbeat(self, sender: int, said: Json) -> None:
+        if not self.check_positions(sender, said):
+            return
         neighbour = self.neighbours.setdefault(sender, Neighbour(self.now))
-        neighbour.heard_at, neighbour.said = self.now, said
+        is_idle, neighbour.said = neighbour.said.get("copies") == said["copies"], said
         self.see_epoch(int(said["epoch"]))
         leads = said["leader"] == sender and said["hears_majority"]
         if leads and int(said["epoch"]) == self.epoch:
-            self.follows = sender
-        is_busy = any(has.get("number") == "0" for *_, has in self.saving)  # with the last piece
-        if int(said["copies"]) != self.fingerprint and not is_busy:
-            self.compare(sender, neighbour)
+            self.follows, self.is_forming = sender, False
+        elif self.follows == sender and int(said["epoch"]) == self.epoch:
+            self.follows = 0
+        self.start_scan(sender, neighbour, is_idle)
 
     def hears(self, node: int) -> bool:
-        silence = self.config["silence_ms"] * MS
-        heard_at = self.neighbours.get(node, Neighbour(-silence)).heard_at
-        return node == self.id or self.now - heard_at < silence
+        other = self.neighbours.get(node)
+        if other is None or other.said.get("disk_fault") == "rolled_back":
+            return node == self.id
+        return bool(self.now - other.heard_at < self.config["silence_ms"] * MS)
+
+    @property
+    def majority(self) -> int:
+        return len(self.nodes) if self.is_forming else len(self.nodes) // 2 + 1
 
     def heard(self) -> int:
         return sum(self.hears(node) for node in self.nodes)
@@ -203,10 +209,13 @@ class Node:
     def should_stand(self) -> bool:
         """If it hears a majority, and knows of nobody above it who does. It lets a lower one lead
         until it has been steady for a while: else one that comes and goes would depose it often."""
-        heard = [(node, self.neighbours[node].said) for node in self.neighbours if self.hears(node)]
-        is_one_above = any((node > self.id and said["hears_majority"]) or said["leader"] > self.id
-                           for node, said in heard)
-        does_one_lead = any(said["leader"] != 0 for _, said in heard)
+        heard = {node: other.said for node, other in self.neighbours.items() if self.hears(node)}
+        unreachable = [said["leader"] for said in heard.values() if said["leader"] and not self.hears(said["leader"])]
+        able = [node for node, said in heard.items() if said["hears_majority"]]
+        healthy = [node for node in able if "disk_fault" not in heard[node]] + unreachable
+        rank = (not self.disk_fault, self.id)  # a healthy disk counts first, then the id
+        is_one_above = any((node in healthy, node) > rank for node in able + unreachable)
+        does_one_lead = any(node in unreachable or heard[node]["leader"] == node for node in healthy)
         wait_ms = self.config["steady_ms" if does_one_lead else "silence_ms"]
         is_steady = self.now - self.steady_since >= wait_ms * MS
         return self.role != "leader" and not is_one_above and is_steady
@@ -227,16 +236,17 @@ class Node:
         self.see_epoch(int(stand["epoch"]))
         if int(stand["epoch"]) == self.epoch:
             promise = {"type": "promise", "epoch": stand["epoch"]}
-            self.save(promise, sender, {"type": "promised", "epoch": stand["epoch"]})
+            self.save(promise, sender, {"type": "promised", "epoch": stand["epoch"], "copies": str(self.fingerprint)})
 
     def on_promised(self, sender: int, promised: Json) -> None:
         if self.role != "candidate" or int(promised["epoch"]) != self.epoch:
             return
-        self.promises.add(sender)
+        if sender == self.id or not self.is_forming or promised.get("copies") == str(self.fingerprint):
+            self.promises.add(sender)
         if sender == self.id:
             self.tell_others("stand", epoch=str(self.epoch))
         if len(self.promises) >= self.majority:
-            self.role, self.follows, self.writes = "leader", self.id, 0
+            self.role, self.follows, self.writes, self.is_forming = "leader", self.id, 0, False
             self.promises.clear()
             self.last_forwarded.clear()
             self.beat()
@@ -306,9 +316,12 @@ class Node:
             return self.refusal_of(entry["key"], "one")
         if reason := self.refusal_of(entry["key"], "one" if level == "one" else "quorum"):
             return reason
+        full = sum(other.said.get("disk_fault") == "full" for other in self.neighbours.values())
+        if not self.room or len(self.nodes) - full < self.nodes_needed(level):
+            return "no_room"
         more = size_of(entry) - size_of(self.copy_of(entry["key"]))
         is_full = more > 0 and self.stored_bytes + more > int(self.config["max_stored_bytes"])
-        return "no_room" if not self.room else "too_large" if is_full else ""
+        return "too_busy" if self.is_disk_behind() else "too_large" if is_full else ""
 
     def on_forward(self, sender: int, forward: Json) -> None:
         """A message may come twice, or late. A write is made once, and in the epoch it was meant
@@ -326,7 +339,7 @@ class Node:
     def begin(self, caller: Json, newest: Entry, **more: Any) -> int:
         self.last_number += 1
         until = self.now + self.config["request_timeout_ms"] * MS
-        self.operations[self.last_number] = Operation(caller, until, newest, **more)
+        self.operations[self.last_number] = Operation(caller, until, self.now, newest, **more)
         return self.last_number
 
     def end(self, number: int, result: Json) -> None:
@@ -336,10 +349,18 @@ class Node:
     def give_up_waiting(self) -> None:
         """A write may be made, though its leader may be gone. A read has changed nothing."""
         for number, operation in list(self.operations.items()):
-            in_vain = not operation.writes and self.heard() < operation.nodes_needed
-            if in_vain or operation.until <= self.now or 0 < operation.forwarded_in < self.epoch:
-                refused = {"type": "refused", "reason": "too_few_nodes" if in_vain else "too_old"}
+            reason = "" if operation.writes else self.obstacle_to(operation)
+            if reason or operation.until <= self.now or 0 < operation.forwarded_in < self.epoch:
+                refused = {"type": "refused", "reason": reason or "too_old"}
                 self.end(number, {"type": "unknown"} if operation.writes else refused)
+            elif not operation.writes and self.now - operation.asked_at >= self.config["silence_ms"] * MS:
+                operation.asked_at, newest = self.now, operation.newest  # a message may have been lost
+                self.tell_others("ask", number=str(number), key=newest["key"], known=newest["version"])
+
+    def obstacle_to(self, read: Operation) -> str:
+        if self.disk_fault and self.lacks(read.newest):  # it cannot store the value that it would return
+            return "too_busy" if self.room else "no_room"
+        return "too_few_nodes" if self.heard() < read.nodes_needed else ""
 
     def reply(self, caller: Json, result: Json) -> None:
         if "node" in caller:
@@ -361,7 +382,7 @@ class Node:
         has = {"type": "has", "number": repair["number"], "version": entry["version"]}
         if not self.lacks(entry):
             self.tell(sender, **has)
-        elif self.room:
+        elif self.room and not self.is_disk_behind():
             self.save({"type": "entry", **entry}, sender, has)
 
     def on_ask(self, sender: int, ask: Json) -> None:
@@ -398,25 +419,62 @@ class Node:
 
     # ---- How nodes find out what they lack ----------------------------------------------------
 
-    def compare(self, node: int, neighbour: Neighbour) -> None:
-        """These versions do I have, a piece at each heartbeat. Send me what is newer."""
-        after = neighbour.compared_to
-        keys = sorted(key for key in self.copies if key > after)
-        piece = keys[: self.config["max_piece_keys"]]
-        neighbour.compared_to = piece[-1] if len(piece) < len(keys) else ""
-        until = {"until": neighbour.compared_to} if neighbour.compared_to else {}
-        versions = [{"key": key, "version": self.copies[key]["version"]} for key in piece]
-        self.tell(node, "compare", after=after, versions=versions, **until)
+    def start_scan(self, node: int, other: Neighbour, is_idle: bool) -> None:
+        """One at a time. Busy nodes nearly always differ, so each chunk postpones their next scan."""
+        if self.now > self.scan.get("deadline", self.now):
+            self.end_scan(self.now)
+        has_news = is_idle and other.said["copies"] != other.scanned_copies
+        if int(other.said["copies"]) == self.fingerprint:
+            other.compared_to = ""
+        elif not self.scan and self.hears(node) and (has_news or self.now >= other.compare_at):
+            self.scan, other.scanned_copies, other.compare_at = {"node": node}, other.said["copies"], self.now
+            self.continue_scan()
+
+    def continue_scan(self) -> None:
+        """Lists the versions of the next chunk, once the last one has arrived and the disk has kept up."""
+        if not self.scan or "deadline" in self.scan or self.unsaved_bytes >= self.config["max_piece_bytes"]:
+            return
+        other, most = self.neighbours[self.scan["node"]], self.config["max_piece_keys"]
+        if not self.room or int(other.said["copies"]) == self.fingerprint:
+            return self.end_scan(other.compare_at)
+        self.scan |= {"after": other.compared_to, "deadline": self.now + self.config["silence_ms"] * MS}
+        keys = list(islice(self.keys_after(other.compared_to), most))
+        until = {"until": keys[-1]} if len(keys) == most else {}
+        other.compared_to = until.get("until", "")  # where to resume if no reply comes
+        other.compare_at += self.config["heartbeat_ms"] * MS
+        versions = [{"key": key, "version": self.copies[key]["version"]} for key in keys]
+        self.tell(self.scan["node"], "compare", step="request", after=self.scan["after"], versions=versions, **until)
+
+    def end_scan(self, next_at: int) -> None:
+        self.neighbours[self.scan["node"]].compare_at = max(next_at, self.now + self.config["heartbeat_ms"] * MS)
+        self.scan = {}
 
     def on_compare(self, sender: int, theirs: Json) -> None:
-        known, sent_bytes = {one["key"]: one["version"] for one in theirs["versions"]}, 0
-        for key in sorted(key for key in self.copies if key > theirs["after"]):
-            is_behind = "until" in theirs and key > theirs["until"]
-            if is_behind or sent_bytes >= self.config["max_piece_bytes"]:
+        if theirs.get("step") == "done":
+            return self.on_chunk_done(sender, theirs)
+        known = {one["key"]: one["version"] for one in theirs["versions"]}
+        done, keys, size = {**theirs, "versions": [], "step": "done"}, 0, 0
+        for key in self.keys_after(theirs["after"]):
+            if key > done.get("until", key):
                 break
             if self.copies[key]["version"] > known.get(key, NEVER):
                 self.tell(sender, "repair", number="0", entry=self.copies[key])  # no one waits
-                sent_bytes += size_of(self.copies[key])
+                keys, size = keys + 1, size + size_of(self.copies[key])
+                if keys >= self.config["max_piece_keys"] or size >= self.config["max_piece_bytes"]:
+                    done["until"] = key
+        if "step" in theirs:
+            self.tell(sender, **done)
+
+    def on_chunk_done(self, sender: int, done: Json) -> None:
+        if (sender, done["after"]) == (self.scan.get("node"), self.scan.get("after")):  # else it is late
+            self.scan, self.neighbours[sender].compared_to = {"node": sender}, done.get("until", "")
+            if "until" not in done:
+                self.end_scan(self.neighbours[sender].compare_at)
+            self.continue_scan()
+
+    def keys_after(self, after: str) -> Iterator[str]:
+        self.keys.sort()
+        return islice(self.keys, bisect_right(self.keys, after), None)
 
     def copy_of(self, key: str) -> Entry:
         return self.copies.get(key, {"key": key, "version": NEVER})
@@ -424,76 +482,118 @@ class Node:
     def lacks(self, entry: Entry) -> bool:
         return bool(self.copy_of(entry["key"])["version"] < entry["version"])
 
+    # ---- A full, stalled or rolled-back disk: core/health.cpp has the reasons -----------------
+
+    def check_disk(self) -> None:
+        self.is_stalled = self.is_stalled or self.is_write_overdue()
+        fault = "full" if not self.room else "stalled" if self.is_stalled else ""
+        fault = "rolled_back" if self.positions[self.id - 1] == BANNED else fault
+        if fault != self.disk_fault:
+            self.disk_fault, self.steady_since = fault, self.now
+        if self.room and (not self.saving if self.is_stalled else self.positions != self.saved_positions):
+            self.saved_positions = list(self.positions)
+            self.save({"type": "promise", "epoch": str(self.epoch), "positions": self.positions}, 0, {})
+
+    def is_write_overdue(self) -> bool:
+        limit = self.config["silence_ms"] * MS + self.unsaved_bytes // 10  # a backlog gets extra time
+        return bool(self.saving and self.now - self.disk_progress_at >= limit)
+
+    def is_disk_behind(self) -> bool:
+        return self.unsaved_bytes >= int(self.config["max_unsaved_bytes"])
+
+    def check_positions(self, sender: int, said: Json) -> bool:
+        """False if the sender has seen this disk in a later state. Then this node takes no further part."""
+        if len(seen := said.get("positions", [])) != len(self.nodes):
+            return True
+        if not can_follow(self.position, seen[self.id - 1]):
+            self.positions[self.id - 1] = BANNED
+            self.role, self.follows, self.neighbours, self.scan = "follower", 0, {}, {}
+        elif said.get("disk_fault") == "rolled_back":
+            self.positions[sender - 1] = BANNED
+        elif can_follow(seen[sender - 1], self.positions[sender - 1]):
+            self.positions[sender - 1] = seen[sender - 1]
+        return self.positions[self.id - 1] != BANNED
+
     # ---- To the disk, then into the copies ----------------------------------------------------
 
     def save(self, record: Json, to: int, message: Json) -> None:
         """When the record is on the disk this node has it, and tells that one."""
+        if not self.saving:
+            self.disk_progress_at = self.now
+        self.unsaved_bytes += size_of(record)
+        self.log_bytes += size_of(record)
         self.last_write += 1
         self.add_write("control", self.last_write, "log", [record])
         self.saving.append((self.last_write, record, to, message))
 
-    def add_write(self, lane: str, seq: int, kind: str, records: list[Json],
-                  covers: int = 0) -> None:
+    def add_write(self, lane: str, seq: int, kind: str, records: list[Json], covers: int = 0) -> None:
         self.ready["writes"].append({"lane": lane, "seq": str(seq), "kind": kind,
                                      "covers": str(covers), "records": records})
 
     def on_persisted(self, lane: str, seq: int) -> None:
         if lane == "bulk":
-            self.is_snapshot_saved = seq == self.last_bulk_write
-            return
-        self.last_persisted = seq
+            return self.continue_snapshot() if self.snapshot and seq == self.last_bulk_write else None
+        self.is_stalled = self.is_stalled and self.is_write_overdue()
+        self.disk_progress_at = self.now
         while self.saving and self.saving[0][0] <= seq:
             _, record, to, message = self.saving.pop(0)
-            self.take(record)
-            self.tell(to, **message)
-        if self.log_bytes >= self.config["snapshot_bytes"] + self.stored_bytes:
-            self.save_snapshot()
+            self.unsaved_bytes -= size_of(record)
+            if message:
+                self.take(record)
+                self.position["acknowledged"] = str(seq)
+                self.tell(to, **message)
+        self.continue_scan()
+        has_room = self.room or self.stored_bytes <= self.config["snapshot_bytes"]
+        if has_room and not self.snapshot and self.log_bytes >= self.config["snapshot_bytes"] + self.stored_bytes:
+            self.snapshot, self.log_bytes = {"covers": seq, "saved_to": ""}, 0
+            self.write_bulk("begin", [])
+            self.write_bulk("chunk", [{"type": "promise", "epoch": str(self.epoch), "positions": self.positions}])
 
     def take(self, record: Json) -> None:
         """The higher version wins, whichever comes first."""
         if record["type"] == "promise":
             self.epoch = max(self.epoch, int(record["epoch"]))
-            return
+            self.positions = record.get("positions", self.positions)
         entry = {name: value for name, value in record.items() if name != "type"}
-        self.log_bytes += size_of(entry)
-        if self.lacks(entry):
+        if record["type"] == "entry" and self.lacks(entry):
             if own := self.copies.get(entry["key"]):
                 self.fingerprint ^= fingerprint_of(own)
                 self.stored_bytes -= size_of(own)
+            else:
+                self.keys.append(entry["key"])
             self.copies[entry["key"]] = entry
             self.fingerprint ^= fingerprint_of(entry)
             self.stored_bytes += size_of(entry)
 
-    def save_snapshot(self) -> None:
-        """All copies once, in place of the log that led to them."""
-        if self.is_snapshot_saved:
-            self.is_snapshot_saved, self.log_bytes = False, 0
-            copies = [{"type": "entry", **entry} for entry in self.copies.values()]
-            copies.append({"type": "promise", "epoch": str(self.epoch)})
-            self.add_write("bulk", self.last_bulk_write + 1, "begin", [])
-            self.add_write("bulk", self.last_bulk_write + 2, "chunk", copies)
-            self.add_write("bulk", self.last_bulk_write + 3, "commit", [], self.last_persisted)
-            self.last_bulk_write += 3
+    def continue_snapshot(self) -> None:
+        """All copies once, a chunk at a time, in place of the log that led to them."""
+        chunk: list[Json] = []
+        size = 0
+        for key in self.keys_after(self.snapshot["saved_to"]):
+            chunk.append({"type": "entry", **self.copies[key]})
+            self.snapshot["saved_to"], size = key, size + size_of(self.copies[key])
+            if size >= self.config["max_piece_bytes"]:
+                return self.write_bulk("chunk", chunk)
+        self.write_bulk("chunk", chunk)
+        self.write_bulk("commit", [], self.snapshot["covers"])
+        self.snapshot = {}
 
-
-def from_line(told: Json) -> Any:
-    is_version = told.keys() == {"epoch", "number"}
-    return Version(int(told["epoch"]), int(told["number"])) if is_version else told
-
-
-def to_line(version: Version) -> Json:
-    return {"epoch": str(version.epoch), "number": str(version.number)}
+    def write_bulk(self, kind: str, records: list[Json], covers: int = 0) -> None:
+        self.last_bulk_write += 1
+        self.add_write("bulk", self.last_bulk_write, kind, records, covers)
 
 
 def main() -> None:
     if len(sys.argv) > 1:
         return print(HELP)
+    if sys.stdin.isatty():
+        sys.exit(HELP)
     node = Node({"self": 0, "members": []})
-    for line in sys.stdin:
-        told = json.loads(line, object_hook=from_line)
+    for line in sys.stdin.buffer:  # UTF-8, whatever the locale
+        told = json.loads(line, object_hook=messages.from_line)
         if "config" in told:  # a new life begins: nothing is left of the one before
-            node = Node(told["config"])
-        print(json.dumps(node.answer(told), default=to_line), flush=True)
+            node = Node(told["config"], told["seed"])
+        print(json.dumps(node.answer(told), default=messages.to_line), flush=True)
 
 
 if __name__ == "__main__":

@@ -4,28 +4,25 @@
 // the disk has what was written, it is time. The node answers with a line that says what to do
 // (src/reference/any-language.md). It has no clock, socket or file of its own, so it runs in a
 // simulator as well as on a real machine. core/messages.hpp says what is in each message.
-import { createInterface } from "node:readline";
+import type { Entry, Position, Version } from "./messages.ts";
+import { banned, bytesOf, canFollow, compare, fingerprintOf, linesOf, never, sizeOf, unseen } from "./messages.ts";
 
-const HELP = `One node of the store, in TypeScript. Its host gives it a disk and a network.
-In the simulator, and three nodes for real:
+const HELP = `One node of the store, in TypeScript. It needs a host, which provides its disk and network.
+Run it in the simulator, or as three real nodes:
   ./lab sim store --core 'node examples/02-store/node.ts' --seeds 0..19
   ./lab up store --core 'node examples/02-store/node.ts'
-The same by hand, each in a terminal of its own, with --id 1, 2 and 3:
+Or start each node in its own terminal, with --id 1, 2 and 3:
   build/release/examples/02-store/node --core 'node examples/02-store/node.ts' --id 1 \\
     --peers 1=127.0.0.1:4211,2=127.0.0.1:4212,3=127.0.0.1:4213`;
 
 type Json = Record<string, any>;
-
-// Which of two values is newer: by the leader's epoch, then by the leader's count of writes. On a
-// line all numbers of 64 bits are strings, as times are, in microseconds.
-type Version = { epoch: string; number: string };
-type Entry = { key: string; version: Version; value?: string }; // no value: the key was deleted
 type Caller = { session: string; request: string } | { node: number; number: string };
 
 // What a caller waits for: that enough nodes have the newest version of a key.
 type Operation = {
   caller: Caller; // a client, or the node that forwards what its client asks
   until: number;
+  askedAt: number;
   newest: Entry; // that was heard of
   writes: boolean;
   nodesNeeded: number;
@@ -38,49 +35,26 @@ type Neighbour = {
   heardAt: number;
   said: Json; // its last heartbeat
   comparedTo: string; // the key up to which their copies were compared
+  compareAt: number; // the next scan starts no earlier
+  scannedCopies: string; // its fingerprint when the last scan started
 };
 
 const MS = 1000;
-const never: Version = { epoch: "0", number: "0" }; // of a key that nobody has written
-
-// Above 0: the first is newer.
-const compare = (one: Version, other: Version): number =>
-  Number(one.epoch) - Number(other.epoch) || Number(one.number) - Number(other.number);
-
-const bytesOf = (value = ""): number => Math.floor((value.length * 3) / 4); // it is base64
-const sizeOf = (entry: Entry): number => 64 + entry.key.length + bytesOf(entry.value); // about
-
-// Scrambles 64 bits (the finalizer of SplitMix64).
-function mix(number: bigint): bigint {
-  number = BigInt.asUintN(64, number + 0x9e3779b97f4a7c15n);
-  number = BigInt.asUintN(64, (number ^ (number >> 30n)) * 0xbf58476d1ce4e5b9n);
-  number = BigInt.asUintN(64, (number ^ (number >> 27n)) * 0x94d049bb133111ebn);
-  return number ^ (number >> 31n);
-}
-
-// Of its key and version.
-function fingerprintOf({ key, version }: Entry): bigint {
-  const bytes = Buffer.from(key);
-  const words = [BigInt(bytes.length)];
-  for (let at = 0; at < bytes.length; at += 8) {
-    words.push(BigInt(`0x${bytes.toString("hex", at, at + 8)}`));
-  }
-  words.push(BigInt(version.epoch), BigInt(version.number));
-  return words.reduce((fingerprint, word) => mix(fingerprint ^ word), 0n);
-}
 
 class Node {
   private config: Json;
   private id: number;
   private nodes: number[];
-  private majority: number;
+  private isForming: boolean; // a new cluster, until all nodes have the same copies
   private now = 0; // of this step
   private ready: Json = {}; // what it wants done
 
   // What this node has on disk.
   private copies = new Map<string, Entry>();
+  private keys: string[] = []; // of the copies; sorted on demand
   private fingerprint = 0n; // of them all
   private storedBytes = 0;
+  private scan?: { node: number; other: Neighbour; after?: string; deadline?: number }; // and its pending chunk
 
   // Who leads.
   private epoch = 0; // the highest that this node has heard of
@@ -99,18 +73,26 @@ class Node {
 
   // The disk.
   private room = true;
+  private isStalled = false;
+  private diskFault?: "full" | "stalled" | "rolled_back";
+  private unsavedBytes = 0;
+  private diskProgressAt = 0;
+  private position: Position;
+  private positions: Position[]; // of all disks, as last seen
+  private savedPositions = "";
   private lastWrite = 0;
-  private lastPersisted = 0;
   private lastBulkWrite = 0;
-  private saving: { write: number; record: Json; to: number; message: Json }[] = [];
+  private saving: { write: number; record: Json; to: number; message?: Json }[] = [];
   private logBytes = 0; // since the last snapshot
-  private isSnapshotSaved = true;
+  private snapshot?: { covers: number; savedTo: string }; // in progress
 
-  constructor(config: Json) {
+  constructor(config: Json, seed: string) {
     this.config = config;
     this.id = config.self;
     this.nodes = config.members.map((member: Json) => member.id);
-    this.majority = Math.floor(this.nodes.length / 2) + 1;
+    this.isForming = config.new_cluster;
+    this.position = { ...unseen, run: seed };
+    this.positions = this.nodes.map(() => unseen);
   }
 
   answer({ now, input }: Json): Json {
@@ -122,7 +104,7 @@ class Node {
 
   private step(given: Json): void {
     if (given.type === "start") this.onStart(given, given.recovered);
-    if (given.type === "receive") this.onMessage(given.from, given.message);
+    if (given.type === "receive") this.onReceive(given.from, given.message);
     if (given.type === "request") this.onRequest(given, given.command);
     if (given.type === "persisted") this.onPersisted(given.lane, Number(given.seq));
     if (given.type === "room") this.room = given.available;
@@ -132,11 +114,26 @@ class Node {
   private onStart(start: Json, disk: Json): void {
     const written = disk.log.flatMap((write: Json) => write.records);
     for (const record of [...disk.snapshot, ...written]) this.take(record);
+    for (const record of written) this.logBytes += sizeOf(record);
+    for (const { version } of this.copies.values()) this.seeEpoch(Number(version.epoch)); // it may have missed those
+    this.isForming ||= this.positions.length !== this.nodes.length;
+    if (this.isForming) this.positions = this.nodes.map(() => unseen);
+    this.position.incarnation = start.incarnation;
+    this.position.recovered = this.position.acknowledged = disk.last_control;
     this.lastNumber = Number(start.incarnation) * 2 ** 32; // so that no number is used twice
-    this.lastWrite = this.lastPersisted = Number(disk.last_control);
+    this.lastWrite = Number(disk.last_control);
     this.lastBulkWrite = Number(disk.last_bulk);
     this.beatAt = this.steadySince = this.now;
     this.ready.peers = this.config.members.filter((member: Json) => member.id !== this.id);
+  }
+
+  // Any message shows that its sender is alive: heartbeats can be queued behind large values.
+  private onReceive(sender: number, message: Json): void {
+    const other = this.neighbours.get(sender);
+    if (other && !this.hears(sender)) other.compareAt = this.now; // it is back, so catch up at once
+    if (other) other.heardAt = this.now;
+    else if (message.type === "ask") return; // its first heartbeat may reveal that this disk was rolled back
+    if (this.nodes.includes(sender) && !this.isRolledBack()) this.onMessage(sender, message);
   }
 
   private onMessage(sender: number, message: Json): void {
@@ -167,40 +164,53 @@ class Node {
   // I am alive.
   private beat(): void {
     this.beatAt = this.now + this.config.heartbeat_ms * MS;
+    this.checkDisk();
     this.giveUpWaiting();
     if (!this.hearsMajority()) this.steadySince = this.now;
     if (this.shouldStand()) this.stand();
     this.tellOthers({ type: "heartbeat", epoch: String(this.epoch), leader: this.leader(),
+      disk_fault: this.diskFault, positions: this.positions.with(this.id - 1, this.position),
       hears_majority: this.hearsMajority(), copies: String(this.fingerprint) });
   }
 
   private onHeartbeat(sender: number, said: Json): void {
-    const comparedTo = this.neighbours.get(sender)?.comparedTo ?? "";
-    const neighbour = { heardAt: this.now, said, comparedTo };
+    this.checkPositions(sender, said);
+    if (this.isRolledBack()) return;
+    const neighbour = this.neighbours.get(sender) ??
+      { heardAt: this.now, said, comparedTo: "", compareAt: 0, scannedCopies: "0" };
+    const isIdle = neighbour.said.copies === said.copies;
+    neighbour.said = said;
     this.neighbours.set(sender, neighbour);
     this.seeEpoch(Number(said.epoch));
     const leads = said.leader === sender && said.hears_majority;
-    if (leads && Number(said.epoch) === this.epoch) this.follows = sender;
-    const isBusy = this.saving.some(({ message }) => message.number === "0"); // with the last piece
-    if (BigInt(said.copies) !== this.fingerprint && !isBusy) this.compare(sender, neighbour);
+    if (Number(said.epoch) === this.epoch && (leads || this.follows === sender)) this.follows = leads ? sender : 0;
+    if (this.follows !== 0) this.isForming = false;
+    this.startScan(sender, neighbour, isIdle);
   }
 
   private hears(node: number): boolean {
-    const heardAt = this.neighbours.get(node)?.heardAt ?? -Infinity;
-    return node === this.id || this.now - heardAt < this.config.silence_ms * MS;
+    const other = this.neighbours.get(node);
+    if (!other || other.said.disk_fault === "rolled_back") return node === this.id;
+    return this.now - other.heardAt < this.config.silence_ms * MS;
   }
 
+  private majority = (): number => (this.isForming ? this.nodes.length : Math.floor(this.nodes.length / 2) + 1);
   private heard = (): number => this.nodes.filter((node) => this.hears(node)).length;
-  private hearsMajority = (): boolean => this.heard() >= this.majority;
+  private hearsMajority = (): boolean => this.heard() >= this.majority();
   private leader = (): number => (this.hears(this.follows) ? this.follows : 0);
 
   // If it hears a majority, and knows of nobody above it who does. It lets a lower one lead until
   // it has been steady for a while: else one that comes and goes would depose it often.
   private shouldStand(): boolean {
     const heard = [...this.neighbours].filter(([node]) => this.hears(node));
-    const isOneAbove = heard.some(([node, { said }]) =>
-      (node > this.id && said.hears_majority) || said.leader > this.id);
-    const doesOneLead = heard.some(([, { said }]) => said.leader !== 0);
+    const able = heard.filter(([, { said }]) => said.hears_majority);
+    const unreachable = heard.map(([, { said }]) => said.leader).filter((node) => node !== 0 && !this.hears(node));
+    // A healthy disk counts first, then the id.
+    const outranks = (node: number, fault?: string) => (!fault === !this.diskFault ? node > this.id : !fault);
+    const isOneAbove = able.some(([node, { said }]) => outranks(node, said.disk_fault)) ||
+      unreachable.some((node) => outranks(node));
+    const serving = able.filter(([node, { said }]) => said.leader === node && !said.disk_fault);
+    const doesOneLead = unreachable.length + serving.length > 0;
     const waitMs = doesOneLead ? this.config.steady_ms : this.config.silence_ms;
     return this.role !== "leader" && !isOneAbove && this.now - this.steadySince >= waitMs * MS;
   }
@@ -223,16 +233,18 @@ class Node {
   private onStand(sender: number, { epoch }: Json): void {
     this.seeEpoch(Number(epoch));
     if (Number(epoch) !== this.epoch) return;
-    this.save({ type: "promise", epoch }, sender, { type: "promised", epoch });
+    this.save({ type: "promise", epoch }, sender, { type: "promised", epoch, copies: String(this.fingerprint) });
   }
 
   private onPromised(sender: number, promised: Json): void {
     if (this.role !== "candidate" || Number(promised.epoch) !== this.epoch) return;
+    if (this.isForming && sender !== this.id && promised.copies !== String(this.fingerprint)) return;
     this.promises.add(sender);
     if (sender === this.id) this.tellOthers({ type: "stand", epoch: String(this.epoch) });
-    if (this.promises.size < this.majority) return;
+    if (this.promises.size < this.majority()) return;
     this.role = "leader";
     this.follows = this.id;
+    this.isForming = false;
     this.writes = 0;
     this.promises.clear();
     this.lastForwarded.clear();
@@ -258,7 +270,7 @@ class Node {
   }
 
   private nodesNeeded(level: string): number {
-    return level === "one" ? 1 : level === "all" ? this.nodes.length : this.majority;
+    return level === "one" ? 1 : level === "all" ? this.nodes.length : this.majority();
   }
 
   // At level one this node's copy is enough, unless the client has seen a newer one.
@@ -303,7 +315,9 @@ class Node {
     if (isDeposed || this.leader() === 0) return "no_leader";
     if (this.role !== "leader") return this.refusalOf(entry.key, "one");
     const reason = this.refusalOf(entry.key, level === "one" ? "one" : "quorum");
-    if (reason || !this.room) return reason || "no_room";
+    const full = [...this.neighbours.values()].filter(({ said }) => said.disk_fault === "full").length;
+    if (reason || !this.room || this.nodes.length - full < this.nodesNeeded(level)) return reason || "no_room";
+    if (this.isDiskBehind()) return "too_busy";
     const more = sizeOf(entry) - sizeOf(this.copyOf(entry.key));
     const isFull = more > 0 && this.storedBytes + more > Number(this.config.max_stored_bytes);
     return isFull ? "too_large" : "";
@@ -325,7 +339,7 @@ class Node {
     const until = this.now + this.config.request_timeout_ms * MS;
     const rest = { writes: false, nodesNeeded: 0, atLeast: never, forwardedIn: 0 };
     const number = String(++this.lastNumber);
-    this.operations.set(number, { ...rest, until, haveIt: new Set(), ...operation });
+    this.operations.set(number, { ...rest, until, askedAt: this.now, haveIt: new Set(), ...operation });
     return number;
   }
 
@@ -339,13 +353,21 @@ class Node {
   // A write was sent to others, so it may be made; those of a past leader may never be answered. A
   // read has changed nothing.
   private giveUpWaiting(): void {
-    for (const [number, { until, forwardedIn, writes, nodesNeeded }] of [...this.operations]) {
-      const isForPastLeader = forwardedIn !== 0 && forwardedIn < this.epoch;
-      const isInVain = !writes && this.heard() < nodesNeeded;
-      if (this.now < until && !isForPastLeader && !isInVain) continue;
-      const reason = isInVain ? "too_few_nodes" : "too_old";
-      this.end(number, writes ? { type: "unknown" } : { type: "refused", reason });
+    for (const [number, operation] of [...this.operations]) {
+      const { until, askedAt, forwardedIn, writes, newest } = operation;
+      const obstacle = writes ? "" : this.obstacleTo(operation);
+      if (obstacle || this.now >= until || (forwardedIn !== 0 && forwardedIn < this.epoch)) {
+        this.end(number, writes ? { type: "unknown" } : { type: "refused", reason: obstacle || "too_old" });
+      } else if (!writes && this.now - askedAt >= this.config.silence_ms * MS) {
+        operation.askedAt = this.now; // a message may have been lost
+        this.tellOthers({ type: "ask", number, key: newest.key, known: newest.version });
+      }
     }
+  }
+
+  private obstacleTo(read: Operation): string {
+    if (this.diskFault && this.lacks(read.newest)) return this.room ? "too_busy" : "no_room"; // it cannot store it
+    return this.heard() < read.nodesNeeded ? "too_few_nodes" : "";
   }
 
   private reply(caller: Caller, result: Json): void {
@@ -365,7 +387,7 @@ class Node {
   private onRepair(sender: number, { number, entry }: Json): void {
     const has = { type: "has", number, version: entry.version };
     if (!this.lacks(entry as Entry)) return this.tell(sender, has);
-    if (this.room) this.save({ type: "entry", ...entry }, sender, has);
+    if (this.room && !this.isDiskBehind()) this.save({ type: "entry", ...entry }, sender, has);
   }
 
   private onAsk(sender: number, { number, key, known }: Json): void {
@@ -401,42 +423,101 @@ class Node {
 
   // ---- How nodes find out what they lack ------------------------------------------------------
 
-  private keysAfter(after: string): string[] {
-    return [...this.copies.keys()].filter((key) => key > after).sort();
-  }
+  private keysAfter = (after: string): string[] => this.keys.sort().filter((key) => key > after);
 
-  // These versions do I have, a piece at each heartbeat. Send me what is newer.
-  private compare(node: number, neighbour: Neighbour): void {
-    const after = neighbour.comparedTo;
-    const keys = this.keysAfter(after);
-    const piece = keys.slice(0, this.config.max_piece_keys);
-    const until = piece.length < keys.length ? piece.at(-1) : undefined; // to the end
-    neighbour.comparedTo = until ?? "";
-    const versions = piece.map((key) => ({ key, version: this.copyOf(key).version }));
-    this.tell(node, { type: "compare", after, until, versions });
-  }
-
-  private onCompare(sender: number, { after, until, versions }: Json): void {
-    const known = new Map<string, Version>(versions.map((one: Entry) => [one.key, one.version]));
-    let sentBytes = 0;
-    for (const key of this.keysAfter(after)) {
-      const isBehind = until !== undefined && key > until;
-      if (isBehind || sentBytes >= this.config.max_piece_bytes) break;
-      const entry = this.copyOf(key);
-      if (compare(entry.version, known.get(key) ?? never) <= 0) continue;
-      this.tell(sender, { type: "repair", number: "0", entry }); // nobody waits for the answer
-      sentBytes += sizeOf(entry);
+  // One at a time. Busy nodes nearly always differ, so each chunk postpones their next scan.
+  private startScan(node: number, other: Neighbour, isIdle: boolean): void {
+    if (this.scan?.deadline && this.now > this.scan.deadline) this.endScan(this.scan.other, this.now);
+    const hasNews = isIdle && other.said.copies !== other.scannedCopies;
+    if (BigInt(other.said.copies) === this.fingerprint) other.comparedTo = "";
+    else if (!this.scan && this.hears(node) && (hasNews || this.now >= other.compareAt)) {
+      this.scan = { node, other: Object.assign(other, { scannedCopies: other.said.copies, compareAt: this.now }) };
+      this.continueScan();
     }
   }
 
+  // Lists the versions of the next chunk, once the last one has arrived and the disk has kept up.
+  private continueScan(): void {
+    if (!this.scan || this.scan.deadline || this.unsavedBytes >= this.config.max_piece_bytes) return;
+    const { node, other } = this.scan;
+    if (!this.room || BigInt(other.said.copies) === this.fingerprint) return this.endScan(other);
+    const after = other.comparedTo;
+    const keys = this.keysAfter(after).slice(0, this.config.max_piece_keys);
+    const until = keys.at(this.config.max_piece_keys - 1); // none: to the end
+    this.scan = { node, other, after, deadline: this.now + this.config.silence_ms * MS };
+    other.comparedTo = until ?? ""; // where to resume if no reply comes
+    other.compareAt += this.config.heartbeat_ms * MS;
+    const versions = keys.map((key) => ({ key, version: this.copyOf(key).version }));
+    this.tell(node, { type: "compare", step: "request", after, until, versions });
+  }
+
+  private endScan(other: Neighbour, nextAt = other.compareAt): void {
+    other.compareAt = Math.max(nextAt, this.now + this.config.heartbeat_ms * MS);
+    this.scan = undefined;
+  }
+
+  private onCompare(sender: number, { step, after, until, versions }: Json): void {
+    if (step === "done") return this.onChunkDone(sender, after, until);
+    const known = new Map<string, Version>(versions.map((one: Entry) => [one.key, one.version]));
+    let [keys, bytes] = [0, 0];
+    for (const key of this.keysAfter(after)) {
+      if (until !== undefined && key > until) break;
+      const entry = this.copyOf(key);
+      if (compare(entry.version, known.get(key) ?? never) <= 0) continue;
+      this.tell(sender, { type: "repair", number: "0", entry }); // nobody waits for the answer
+      bytes += sizeOf(entry);
+      if (++keys >= this.config.max_piece_keys || bytes >= this.config.max_piece_bytes) until = key;
+    }
+    if (step) this.tell(sender, { type: "compare", step: "done", after, until, versions: [] });
+  }
+
+  private onChunkDone(sender: number, after: string, until?: string): void {
+    if (this.scan?.node !== sender || this.scan.after !== after) return; // late, or a duplicate
+    this.scan.other.comparedTo = until ?? "";
+    this.scan.deadline = undefined;
+    if (until === undefined) this.endScan(this.scan.other);
+    else this.continueScan();
+  }
+
   private copyOf = (key: string): Entry => this.copies.get(key) ?? { key, version: never };
-  private lacks = ({ key, version }: Entry): boolean =>
-    compare(this.copyOf(key).version, version) < 0;
+  private lacks = ({ key, version }: Entry): boolean => compare(this.copyOf(key).version, version) < 0;
+
+  // ---- A full, stalled or rolled-back disk: core/health.cpp has the reasons -------------------
+
+  private checkDisk(): void {
+    this.isStalled ||= this.isWriteOverdue();
+    const fault = this.isRolledBack() ? "rolled_back" : !this.room ? "full" : this.isStalled ? "stalled" : undefined;
+    if (fault !== this.diskFault) this.steadySince = this.now;
+    this.diskFault = fault;
+    const positions = JSON.stringify(this.positions);
+    if (!this.room || (this.isStalled ? this.saving.length > 0 : positions === this.savedPositions)) return;
+    this.savedPositions = positions;
+    this.save({ type: "promise", epoch: String(this.epoch), positions: this.positions });
+  }
+
+  private isWriteOverdue = (): boolean => // a backlog gets extra time
+    this.saving.length > 0 && this.now - this.diskProgressAt >= this.config.silence_ms * MS + this.unsavedBytes / 10;
+  private isDiskBehind = (): boolean => this.unsavedBytes >= Number(this.config.max_unsaved_bytes);
+  private isRolledBack = (): boolean => this.positions[this.id - 1].incarnation === banned.incarnation;
+
+  // If the sender has seen this disk in a later state, this node takes no further part.
+  private checkPositions(sender: number, { positions: seen, disk_fault }: Json): void {
+    if (seen?.length !== this.nodes.length) return;
+    if (disk_fault === "rolled_back") this.positions[sender - 1] = banned;
+    if (canFollow(seen[sender - 1], this.positions[sender - 1])) this.positions[sender - 1] = seen[sender - 1];
+    if (canFollow(this.position, seen[this.id - 1])) return;
+    this.positions[this.id - 1] = banned;
+    [this.role, this.follows, this.scan] = ["follower", 0, undefined];
+    this.neighbours.clear();
+  }
 
   // ---- To the disk, then into the copies ------------------------------------------------------
 
   // When the record is on the disk this node has it, and tells that one.
-  private save(record: Json, to: number, message: Json): void {
+  private save(record: Json, to = 0, message?: Json): void {
+    if (this.saving.length === 0) this.diskProgressAt = this.now;
+    this.unsavedBytes += sizeOf(record);
+    this.logBytes += sizeOf(record);
     this.addWrite("control", ++this.lastWrite, "log", [record]);
     this.saving.push({ write: this.lastWrite, record, to, message });
   }
@@ -446,47 +527,65 @@ class Node {
   }
 
   private onPersisted(lane: string, seq: number): void {
-    if (lane === "bulk") return void (this.isSnapshotSaved = seq === this.lastBulkWrite);
-    this.lastPersisted = seq;
+    if (lane === "bulk") return this.continueSnapshot(seq);
+    this.isStalled &&= this.isWriteOverdue();
+    this.diskProgressAt = this.now;
     while (this.saving.length > 0 && this.saving[0].write <= seq) {
       const { record, to, message } = this.saving.shift()!;
+      this.unsavedBytes -= sizeOf(record);
+      if (!message) continue;
+      this.position.acknowledged = String(seq);
       this.take(record);
       this.tell(to, message);
     }
-    if (this.logBytes >= this.config.snapshot_bytes + this.storedBytes) this.saveSnapshot();
+    this.continueScan();
+    const hasRoom = this.room || this.storedBytes <= this.config.snapshot_bytes;
+    if (!hasRoom || this.snapshot || this.logBytes < this.config.snapshot_bytes + this.storedBytes) return;
+    this.snapshot = { covers: seq, savedTo: "" };
+    this.logBytes = 0;
+    this.addWrite("bulk", ++this.lastBulkWrite, "begin", []);
   }
 
   // The higher version wins, whichever comes first.
   private take({ type, ...record }: Json): void {
+    this.positions = record.positions ?? this.positions;
     if (type === "promise") return void (this.epoch = Math.max(this.epoch, Number(record.epoch)));
     const entry = record as Entry;
-    this.logBytes += sizeOf(entry);
-    if (!this.lacks(entry)) return;
+    if (type !== "entry" || !this.lacks(entry)) return;
     const own = this.copies.get(entry.key);
     this.fingerprint ^= fingerprintOf(entry) ^ (own ? fingerprintOf(own) : 0n);
     this.storedBytes += sizeOf(entry) - (own ? sizeOf(own) : 0);
+    if (!own) this.keys.push(entry.key);
     this.copies.set(entry.key, entry);
   }
 
-  // All copies once, in place of the log that led to them.
-  private saveSnapshot(): void {
-    if (!this.isSnapshotSaved) return;
-    this.isSnapshotSaved = false;
-    this.logBytes = 0;
-    const copies: Json[] = [...this.copies.values()].map((entry) => ({ type: "entry", ...entry }));
-    copies.push({ type: "promise", epoch: String(this.epoch) });
-    this.addWrite("bulk", ++this.lastBulkWrite, "begin", []);
-    this.addWrite("bulk", ++this.lastBulkWrite, "chunk", copies);
-    this.addWrite("bulk", ++this.lastBulkWrite, "commit", [], this.lastPersisted);
+  // All copies once, a chunk at a time, in place of the log that led to them.
+  private continueSnapshot(persisted: number): void {
+    if (!this.snapshot || persisted !== this.lastBulkWrite) return;
+    const chunk: Json[] = [{ type: "promise", epoch: String(this.epoch), positions: this.positions }];
+    let bytes = 0;
+    for (const key of this.keysAfter(this.snapshot.savedTo)) {
+      chunk.push({ type: "entry", ...this.copyOf(key) });
+      this.snapshot.savedTo = key;
+      bytes += sizeOf(this.copyOf(key));
+      if (bytes >= this.config.max_piece_bytes) return this.addWrite("bulk", ++this.lastBulkWrite, "chunk", chunk);
+    }
+    this.addWrite("bulk", ++this.lastBulkWrite, "chunk", chunk);
+    this.addWrite("bulk", ++this.lastBulkWrite, "commit", [], this.snapshot.covers);
+    this.snapshot = undefined;
   }
 }
 
 async function main(): Promise<void> {
   if (process.argv.length > 2) return console.log(HELP);
+  if (process.stdin.isTTY) {
+    process.exitCode = 1;
+    return console.error(HELP);
+  }
   let node: Node | undefined;
-  for await (const line of createInterface({ input: process.stdin })) {
+  for await (const line of linesOf(process.stdin.setEncoding("utf8"))) {
     const told: Json = JSON.parse(line);
-    if (told.config) node = new Node(told.config); // a new life begins
+    if (told.config) node = new Node(told.config, told.seed); // a new life begins
     process.stdout.write(`${JSON.stringify(node!.answer(told))}\n`);
   }
 }

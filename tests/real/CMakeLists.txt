@@ -3,7 +3,8 @@
 if(NOT LAB_SIM_ONLY AND NOT LAB_PROGRAMS_ONLY)
   add_custom_target(real_programs
     DEPENDS queue_broker queue_producer queue_worker queue_sim queue_stdio queue_promises store_node
-      store_sim store_promises chat_node chat_promises raft_node raft_sim raft_promises torture)
+      store_sim store_promises store_stdio store_shards
+      chat_node chat_promises raft_node raft_sim raft_promises torture)
   if(GTest_FOUND)
     add_dependencies(real_programs process_raft_test)
   endif()

@@ -5,6 +5,7 @@ import sys
 import unittest
 
 import test_store
+import test_store_operations
 from realtest import BUILD
 from test_other_clients import find_node
 
@@ -15,11 +16,11 @@ def typescript() -> str:
     return f"'{find_node()}' '{test_store.EXAMPLE}/node.ts'"
 
 
-class InPython(test_store.Copies):
+class InPython(test_store.Copies, test_store_operations.Procedures):
     flags = ("--core", PYTHON)
 
 
-class InTypeScript(test_store.Copies):
+class InTypeScript(test_store.Copies, test_store_operations.Procedures):
     def setUp(self):
         self.flags = ("--core", typescript())
         super().setUp()

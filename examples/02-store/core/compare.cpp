@@ -1,6 +1,8 @@
-// How nodes find out what they lack. Heartbeats carry a fingerprint of all keys and versions; where
-// it differs, a node sends the other its versions, a piece at each heartbeat, and is sent what is
-// newer there.
+// Anti-entropy: how nodes find out what they lack. Heartbeats carry a fingerprint of all keys and
+// versions. If it differs, a node scans the other one: it lists its versions of a chunk of keys,
+// receives the entries that are newer there, and immediately requests the next chunk.
+#include <algorithm>
+#include <chrono>
 #include <utility>
 
 #include "store.hpp"
@@ -13,32 +15,74 @@ bool Store::has_same_copies(core::NodeId node) const {
          (found != neighbours_.end() && found->second.said.copies == fingerprint_);
 }
 
-/// After the last piece it begins anew, as long as something differs.
-void Store::compare(core::NodeId with, Ready& ready) {
-  std::string& compared_to = neighbours_[with].compared_to;
-  Compare list{compared_to, {}, {}};
-  auto own = copies_.upper_bound(compared_to);
+/// One scan runs at a time, so that an empty disk receives each entry once. While clients write,
+/// fingerprints nearly always differ, so every chunk postpones the next scan by a heartbeat. A
+/// difference from an idle node is real, and is examined without that delay.
+void Store::start_scan(core::NodeId node, bool is_idle, Ready& ready) {
+  if (scan_ && scan_->deadline && now_ >= *scan_->deadline) {
+    neighbours_[scan_->node].compare_at = now_;  // an interrupted scan resumes soon
+    end_scan();
+  }
+  Neighbour& neighbour = neighbours_[node];
+  if (has_same_copies(node)) return neighbour.compared_to.clear();
+  const bool has_news = is_idle && neighbour.said.copies != neighbour.scanned_copies;
+  if (scan_ || !hears(node) || (now_ < neighbour.compare_at && !has_news)) return;
+  neighbour.scanned_copies = neighbour.said.copies;
+  neighbour.compare_at = now_;
+  scan_ = Scan{node, {}, {}};
+  continue_scan(ready);
+}
+
+/// Requests the next chunk once the previous one has arrived and the disk has kept up.
+void Store::continue_scan(Ready& ready) {
+  if (!scan_ || scan_->deadline || unsaved_bytes_ >= config_.max_piece_bytes) return;
+  if (!room_ || has_same_copies(scan_->node)) return end_scan();
+  Neighbour& neighbour = neighbours_[scan_->node];
+  Compare list{neighbour.compared_to, {}, {}, CompareStep::request};
+  auto own = copies_.upper_bound(list.after);
   for (; own != copies_.end() && list.versions.size() < config_.max_piece_keys; ++own) {
     list.versions.push_back({own->first, own->second.version});
   }
   if (own != copies_.end()) list.until = list.versions.back().key;
-  compared_to = list.until.value_or("");
-  tell(with, std::move(list), ready);
+  neighbour.compared_to = list.until.value_or("");  // where to resume if no reply comes
+  neighbour.compare_at += std::chrono::milliseconds(config_.heartbeat_ms);
+  scan_->after = list.after;
+  scan_->deadline = now_ + std::chrono::milliseconds(config_.silence_ms);
+  tell(scan_->node, std::move(list), ready);
+}
+
+/// Leaves a gap in which another node gets its turn.
+void Store::end_scan() {
+  core::Instant& next = neighbours_[scan_->node].compare_at;
+  next = std::max(next, now_ + std::chrono::milliseconds(config_.heartbeat_ms));
+  scan_.reset();
 }
 
 void Store::on_compare(core::NodeId from, const Compare& compare, Ready& ready) {
+  if (compare.step == CompareStep::done) return on_chunk_done(from, compare, ready);
+  Compare done{compare.after, compare.until, {}, CompareStep::done};
+  std::uint64_t keys = 0;
   std::uint64_t bytes = 0;
   auto theirs = compare.versions.begin();
-  auto own = copies_.upper_bound(compare.after);
-  for (; own != copies_.end() && bytes < config_.max_piece_bytes; ++own) {
+  for (auto own = copies_.upper_bound(compare.after); own != copies_.end(); ++own) {
     const auto& [key, entry] = *own;
-    if (compare.until && key > *compare.until) return;
+    if (done.until && key > *done.until) break;
     while (theirs != compare.versions.end() && theirs->key < key) ++theirs;
     const bool is_listed = theirs != compare.versions.end() && theirs->key == key;
     if (is_listed && theirs->version >= entry.version) continue;
     tell(from, Repair{0, entry}, ready);  // nobody waits for the answer
     bytes += size_of(entry);
+    if (++keys >= config_.max_piece_keys || bytes >= config_.max_piece_bytes) done.until = key;
   }
+  if (compare.step) tell(from, std::move(done), ready);
+}
+
+void Store::on_chunk_done(core::NodeId from, const Compare& done, Ready& ready) {
+  if (!scan_ || scan_->node != from || scan_->after != done.after) return;  // late, or a duplicate
+  neighbours_[from].compared_to = done.until.value_or("");
+  if (!done.until) return end_scan();
+  scan_->deadline.reset();
+  continue_scan(ready);
 }
 
 }  // namespace store

@@ -4,6 +4,7 @@
 // epoch of its own, and a majority that takes no writes of lower ones any more.
 #include <algorithm>
 #include <chrono>
+#include <utility>
 
 #include "store.hpp"
 
@@ -13,29 +14,43 @@ namespace store {
 
 void Store::beat(Ready& ready) {
   beat_at_ = now_ + std::chrono::milliseconds(config_.heartbeat_ms);
+  check_disk(ready);
   give_up_waiting(ready);
   if (!hears_majority()) steady_since_ = now_;
   if (should_stand()) stand(ready);
-  tell_others(Heartbeat{epoch_, leader(), hears_majority(), fingerprint_, founding_}, ready);
+  tell_others(heartbeat(), ready);
+  retry_reads(ready);
+  for (auto& [node, neighbour] : neighbours_) {
+    if (!hears(node)) neighbour.compare_at = now_;  // catch up as soon as it is back
+  }
+}
+
+Heartbeat Store::heartbeat() const {
+  Heartbeat own{epoch_, leader(), hears_majority(), fingerprint_, founding_, disk_fault_};
+  if (!positions_.empty()) own.positions.emplace(positions_)[config_.self.value - 1] = position_;
+  return own;
 }
 
 /// A cluster that does not know this node's disk has nothing to say to it.
 void Store::on_heartbeat(core::NodeId from, const Heartbeat& heartbeat, Ready& ready) {
   if (!is_founded() && heartbeat.founding && !join(*heartbeat.founding, ready)) return;
+  check_positions(from, heartbeat, ready);
+  if (is_rolled_back()) return;
   Neighbour& neighbour = neighbours_[from];
+  const bool is_idle = neighbour.said.copies == heartbeat.copies;
   neighbour.said = heartbeat;
   neighbour.heard_at = now_;
   see_epoch(heartbeat.epoch);
   const bool leads = heartbeat.leader == from && heartbeat.hears_majority;
   if (leads && heartbeat.epoch == epoch_) leader_ = from;
-  const bool is_busy = unsaved_bytes_ >= config_.max_piece_bytes;  // with what it was sent before
-  if (!has_same_copies(from) && !is_busy) compare(from, ready);
+  if (!leads && heartbeat.epoch == epoch_ && leader_ == from) leader_ = {};
+  start_scan(from, is_idle, ready);
 }
 
 bool Store::hears(core::NodeId node) const {
   if (node == config_.self) return true;
   const auto found = neighbours_.find(node);
-  return found != neighbours_.end() &&
+  return found != neighbours_.end() && found->second.said.disk_fault != DiskFault::rolled_back &&
          now_ - found->second.heard_at < std::chrono::milliseconds(config_.silence_ms);
 }
 
@@ -55,6 +70,12 @@ core::NodeId Store::leader() const { return hears(leader_) ? leader_ : core::Nod
 
 // ---- Standing for election ----------------------------------------------------------------------
 
+/// A healthy disk counts first, then the id. If every disk is slow, there is still a leader.
+bool Store::is_outranked_by(core::NodeId node) const {
+  const bool is_healthy = !hears(node) || !disk_fault(node);  // as far as this node can tell
+  return std::pair(is_healthy, node) > std::pair(!disk_fault_, config_.self);
+}
+
 /// If it hears a majority, and knows of nobody above it who does: by their word, or because others
 /// follow them. It lets a lower one lead until it has been steady for a while itself, or one that
 /// comes and goes would depose it each time.
@@ -63,9 +84,12 @@ bool Store::should_stand() const {
   bool does_one_lead = false;
   for (const auto& [node, neighbour] : neighbours_) {
     if (!hears(node)) continue;
-    if (node > config_.self && neighbour.said.hears_majority) return false;
-    if (neighbour.said.leader > config_.self) return false;
-    does_one_lead = does_one_lead || neighbour.said.leader != core::NodeId{};
+    const Heartbeat& said = neighbour.said;
+    if (said.hears_majority && is_outranked_by(node)) return false;
+    const bool follows_unreachable = said.leader != core::NodeId{} && !hears(said.leader);
+    if (follows_unreachable && is_outranked_by(said.leader)) return false;
+    const bool serves = said.leader == node && said.hears_majority && !said.disk_fault;
+    does_one_lead = does_one_lead || follows_unreachable || serves;
   }
   const std::uint32_t wait_ms = does_one_lead ? config_.steady_ms : config_.silence_ms;
   return now_ - steady_since_ >= std::chrono::milliseconds(wait_ms);
@@ -113,6 +137,10 @@ void Store::on_promised(core::NodeId from, const Promised& promised, Ready& read
 void Store::see_epoch(Epoch epoch) {
   if (epoch <= epoch_) return;
   epoch_ = epoch;
+  step_down();
+}
+
+void Store::step_down() {
   role_ = Role::follower;
   promises_.clear();
   leader_ = {};

@@ -28,28 +28,31 @@ bool Store::found(Ready& ready) {
 bool Store::join(const Founding& founding, Ready& ready) {
   const std::size_t self = config_.self.value;
   if (founding.disks.size() < self || founding.disks[self - 1] != disk_) return false;
-  role_ = Role::follower;
-  promises_.clear();
+  if (config_.new_cluster && founding.disks.size() != config_.members.size()) return false;
+  step_down();
   take(founding);
   save(founding, {}, ready);
   name_members(ready);
   return true;
 }
 
-/// How many nodes there are is as it was at the founding; where they are, as this one was told.
 void Store::take_founding(const Founding& founding) {
   founding_ = founding;
-  config_.members.resize(founding.disks.size());
-  for (std::uint32_t i = 0; i < founding.disks.size(); ++i) {
-    config_.members[i].id = core::NodeId{i + 1};
-    config_.members[i].disk = founding.disks[i];
-  }
+  positions_.assign(founding.disks.size(), {});
 }
 
-void Store::name_members(Ready& ready) const {
+/// The latest founding determines the number of nodes; the configuration gives their addresses.
+void Store::name_members(Ready& ready) {
+  if (founding_) {
+    ready.cluster = number_of(*founding_);
+    config_.members.resize(founding_->disks.size());
+    for (std::uint32_t i = 0; i < founding_->disks.size(); ++i) {
+      config_.members[i].id = core::NodeId{i + 1};
+      config_.members[i].disk = founding_->disks[i];
+    }
+  }
   ready.peers = config_.members;
   std::erase_if(*ready.peers, [&](const core::Peer& peer) { return peer.id == config_.self; });
-  if (founding_) ready.cluster = number_of(*founding_);
 }
 
 }  // namespace store

@@ -15,7 +15,7 @@ std::uint64_t size_of(const Entry& entry) {
 
 std::uint64_t size_of(const Record& record) {
   const Entry* entry = std::get_if<Entry>(&record);
-  return entry == nullptr ? 0 : size_of(*entry);
+  return entry == nullptr ? size_of(Entry{}) : size_of(*entry);
 }
 
 std::uint64_t fingerprint_of(const Entry& entry) {

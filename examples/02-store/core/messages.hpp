@@ -123,7 +123,7 @@ enum class Refusal : std::uint8_t {
   too_few_nodes,  // this node, or the leader, hears fewer than the level needs
   too_old,        // a read: no answer was new enough, or there were too few, in the given time
   too_busy,       // too many requests wait, or the disk has too much to write
-  no_room,        // on the leader's disk
+  no_room,        // on a disk that the request needs
   too_large,      // the value, or all values together
   invalid,        // the key: it has 1 byte or more, up to a limit
 };
@@ -154,6 +154,22 @@ struct Founding {
 /// Of the cluster: other disks, another number.
 core::ClusterId number_of(const Founding& founding);
 
+/// Why a node cannot rely on its disk: see health.cpp.
+enum class DiskFault : std::uint8_t { full, stalled, rolled_back };
+
+/// How far a node's disk has advanced. It only moves backward if an old backup is restored.
+struct Position {
+  std::uint64_t incarnation = 0;
+  std::uint64_t run = 0;           // random, because a restored disk repeats its incarnations
+  std::uint64_t recovered = 0;     // the last write that was in the log when this run started
+  std::uint64_t acknowledged = 0;  // the last write that another node may rely on
+
+  friend bool operator==(const Position&, const Position&) = default;
+};
+
+/// The latest known positions of the nodes 1, 2, 3, ...
+using Positions = std::vector<Position>;
+
 /// I am alive. Sent to all others, many times a second.
 struct Heartbeat {
   Epoch epoch = 0;              // the highest that the sender knows
@@ -161,6 +177,8 @@ struct Heartbeat {
   bool hears_majority = false;  // itself counted
   std::uint64_t copies = 0;     // a fingerprint of all its keys and versions: see compare.cpp
   std::optional<Founding> founding = {};  // none: it belongs to no cluster yet
+  std::optional<DiskFault> disk_fault = {};
+  std::optional<Positions> positions = {};
 
   friend bool operator==(const Heartbeat&, const Heartbeat&) = default;
 };
@@ -247,11 +265,17 @@ struct KeyVersion {
   friend bool operator==(const KeyVersion&, const KeyVersion&) = default;
 };
 
+enum class CompareStep : std::uint8_t {
+  request,  // reply with `done` after the repairs
+  done,     // that reply: all repairs up to `until` have been sent
+};
+
 /// These versions do I have of the keys behind `after`, up to `until`. Send me what is newer.
 struct Compare {
   std::string after;
   std::optional<std::string> until;  // none: to the end
   std::vector<KeyVersion> versions;
+  std::optional<CompareStep> step = {};  // none: a request that needs no reply
 
   friend bool operator==(const Compare&, const Compare&) = default;
 };
@@ -264,6 +288,7 @@ using Message = std::variant<Heartbeat, Stand, Promised, Replicate, Repair, Ask,
 /// This node takes no writes of a lower epoch.
 struct Promise {
   Epoch epoch = 0;
+  std::optional<Positions> positions = {};  // none: unchanged
 
   friend bool operator==(const Promise&, const Promise&) = default;
 };

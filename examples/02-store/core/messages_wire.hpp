@@ -88,12 +88,27 @@ constexpr auto describe(wire::Type<Founding>) {
   return wire::record<51>("founding", wire::field<1>("disks", &Founding::disks));
 }
 
+constexpr auto describe(wire::Type<DiskFault>) {
+  return wire::enumeration(wire::value<1>("full", DiskFault::full),
+                           wire::value<2>("stalled", DiskFault::stalled),
+                           wire::value<3>("rolled_back", DiskFault::rolled_back));
+}
+
+constexpr auto describe(wire::Type<Position>) {
+  return wire::record<40>("position", wire::field<1>("incarnation", &Position::incarnation),
+                          wire::field<2>("run", &Position::run),
+                          wire::field<3>("recovered", &Position::recovered),
+                          wire::field<4>("acknowledged", &Position::acknowledged));
+}
+
 constexpr auto describe(wire::Type<Heartbeat>) {
   return wire::record<30>("heartbeat", wire::field<1>("epoch", &Heartbeat::epoch),
                           wire::field<2>("leader", &Heartbeat::leader),
                           wire::field<3>("hears_majority", &Heartbeat::hears_majority),
                           wire::field<4>("copies", &Heartbeat::copies),
-                          wire::field<5>("founding", &Heartbeat::founding));
+                          wire::field<5>("founding", &Heartbeat::founding),
+                          wire::field<6>("disk_fault", &Heartbeat::disk_fault),
+                          wire::field<7>("positions", &Heartbeat::positions));
 }
 
 constexpr auto describe(wire::Type<Stand>) {
@@ -141,16 +156,22 @@ constexpr auto describe(wire::Type<Forwarded>) {
                           wire::field<2>("result", &Forwarded::result));
 }
 
+constexpr auto describe(wire::Type<CompareStep>) {
+  return wire::enumeration(wire::value<1>("request", CompareStep::request),
+                           wire::value<2>("done", CompareStep::done));
+}
+
 constexpr auto describe(wire::Type<Compare>) {
-  return wire::record<39>("compare", wire::field<1>("after", &Compare::after),
-                          wire::field<2>("until", &Compare::until),
-                          wire::field<3>("versions", &Compare::versions));
+  return wire::record<39>(
+      "compare", wire::field<1>("after", &Compare::after), wire::field<2>("until", &Compare::until),
+      wire::field<3>("versions", &Compare::versions), wire::field<4>("step", &Compare::step));
 }
 
 // ---- On disk, beside entries: 50 to 59 ----------------------------------------------------------
 
 constexpr auto describe(wire::Type<Promise>) {
-  return wire::record<50>("promise", wire::field<1>("epoch", &Promise::epoch));
+  return wire::record<50>("promise", wire::field<1>("epoch", &Promise::epoch),
+                          wire::field<2>("positions", &Promise::positions));
 }
 
 // ---- What a node is made from: 60 ---------------------------------------------------------------

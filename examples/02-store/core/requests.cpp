@@ -50,6 +50,23 @@ void Store::read(const Caller& caller, const Get& get, Ready& ready) {
   tell(config_.self, Has{number, own.version, {}}, ready);
 }
 
+/// A lost message would otherwise make a read wait for its whole timeout.
+void Store::retry_reads(Ready& ready) {
+  const std::chrono::milliseconds interval(config_.silence_ms);
+  for (auto& [number, operation] : operations_) {
+    if (operation.writes || now_ - operation.asked_at < interval) continue;
+    operation.asked_at = now_;
+    tell_others(Ask{number, operation.newest.key, operation.newest.version}, ready);
+  }
+}
+
+/// A read needs enough nodes, and this node must be able to store the value that it returns.
+std::optional<Refusal> Store::obstacle_to(const Operation& read) const {
+  if (heard() < read.nodes_needed) return Refusal::too_few_nodes;
+  if (!disk_fault_ || !lacks(read.newest)) return {};
+  return room_ ? Refusal::too_busy : Refusal::no_room;
+}
+
 // ---- Writes -------------------------------------------------------------------------------------
 
 /// Until the leader gives the entry its version, it has the one that the client has seen.
@@ -77,7 +94,7 @@ std::optional<Refusal> Store::refusal_of(const Entry& entry, Level level) const 
   if (entry.version.epoch > epoch_) return Refusal::no_leader;  // this one was deposed
   if (role_ != Role::leader) return refusal_of(entry.key, Level::one);
   if (const auto reason = refusal_of(entry.key, std::min(level, Level::quorum))) return reason;
-  if (!room_) return Refusal::no_room;
+  if (!room_ || disks_with_room() < nodes_needed(level)) return Refusal::no_room;
   if (is_disk_behind()) return Refusal::too_busy;
   const auto own = copies_.find(entry.key);
   const std::uint64_t before = own == copies_.end() ? 0 : size_of(own->second);
@@ -100,6 +117,7 @@ void Store::on_forward(core::NodeId from, const Forward& forward, Ready& ready) 
 // ---- Answers ------------------------------------------------------------------------------------
 
 Number Store::begin(Operation operation) {
+  operation.asked_at = now_;
   operation.until = now_ + std::chrono::milliseconds(config_.request_timeout_ms);
   operations_.emplace(++last_number_, std::move(operation));
   return last_number_;
@@ -119,9 +137,9 @@ void Store::give_up_waiting(Ready& ready) {
   for (auto next = operations_.begin(); next != operations_.end();) {
     const auto& [number, operation] = *next++;
     const bool is_for_past_leader = operation.forwarded_in != 0 && operation.forwarded_in < epoch_;
-    const bool is_in_vain = !operation.writes && heard() < operation.nodes_needed;
-    if (now_ < operation.until && !is_for_past_leader && !is_in_vain) continue;
-    const Refused refused{is_in_vain ? Refusal::too_few_nodes : Refusal::too_old};
+    const auto obstacle = operation.writes ? std::nullopt : obstacle_to(operation);
+    if (now_ < operation.until && !is_for_past_leader && !obstacle) continue;
+    const Refused refused{obstacle.value_or(Refusal::too_old)};
     end(number, operation.writes ? Result(Unknown{}) : Result(refused), ready);
   }
 }

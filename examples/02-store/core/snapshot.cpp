@@ -19,8 +19,8 @@ void Store::begin_snapshot(Ready& ready) {
   snapshot_ = Snapshot{journal_.last_persisted(), {}};
   log_bytes_ = 0;
   journal_.write_bulk(core::WriteKind::begin, {}, ready);
-  journal_.write_bulk(core::WriteKind::chunk, {Promise{epoch_}}, ready);
   if (founding_) journal_.write_bulk(core::WriteKind::chunk, {*founding_}, ready);
+  journal_.write_bulk(core::WriteKind::chunk, {Promise{epoch_, positions_}}, ready);
 }
 
 /// All that was written of it is on disk.

@@ -15,7 +15,7 @@ void Store::step(const core::Now& now, const Input& input, Ready& ready) noexcep
   std::visit(core::Overloaded{
                  [&](const core::Start<Protocol>& start) { on_start(start, ready); },
                  [&](const core::Receive<Protocol>& received) {
-                   on_message(received.from, received.message, ready);
+                   on_receive(received.from, received.message, ready);
                  },
                  [&](const core::Request<Protocol>& request) {
                    handle({request.session, request.request}, request.command, ready);
@@ -40,13 +40,36 @@ void Store::on_start(const core::Start<Protocol>& start, Ready& ready) {
   last_number_ = ((disk << 16) + start.incarnation) << 32;
   for (const Record& record : start.recovered.snapshot) take(record);
   for (const core::Write<Protocol>& write : start.recovered.log) {
-    for (const Record& record : write.records) take(record);
+    for (const Record& record : write.records) {
+      take(record);
+      log_bytes_ += size_of(record);
+    }
   }
-  if (config_.new_cluster) founding_.reset();
+  // A node that missed an election holds entries of an epoch that it never promised.
+  for (const auto& [key, entry] : copies_) see_epoch(entry.version.epoch);
+  if (config_.new_cluster) {
+    founding_.reset();
+    positions_.clear();
+    are_positions_saved_ = false;
+  }
+  if (founding_) positions_.resize(founding_->disks.size());  // after an interrupted --new-cluster
+  position_.incarnation = start.incarnation;
+  position_.recovered = position_.acknowledged = start.recovered.last_control.value;
   journal_.start(start.recovered);
   steady_since_ = now_;
   beat_at_ = now_;
   name_members(ready);
+}
+
+/// Any message shows that its sender is alive: heartbeats can be queued behind large values.
+void Store::on_receive(core::NodeId from, const Message& message, Ready& ready) {
+  if (is_rolled_back()) return;
+  if (const auto sender = neighbours_.find(from); sender != neighbours_.end()) {
+    sender->second.heard_at = now_;
+  } else if (std::holds_alternative<Ask>(message)) {
+    return;  // its first heartbeat may reveal that this disk was rolled back
+  }
+  on_message(from, message, ready);
 }
 
 void Store::on_message(core::NodeId from, const Message& message, Ready& ready) {
@@ -75,6 +98,7 @@ std::optional<core::Instant> Store::next_timeout() const {
 /// Writes the record down. When it is on the disk this node has it, and sends the letter.
 void Store::save(const Record& record, std::optional<Letter> letter, Ready& ready) {
   log_bytes_ += size_of(record);
+  if (unsaved_bytes_ == 0) disk_progress_at_ = now_;
   unsaved_bytes_ += size_of(record);
   journal_.write({record}, ready);
   journal_.hold({record, std::move(letter)});
@@ -85,19 +109,28 @@ void Store::on_persisted(const core::Persisted& persisted, Ready& ready) {
     if (snapshot_ && persisted.seq == journal_.last_bulk_write()) go_on_with_snapshot(ready);
     return;
   }
+  if (!is_write_overdue()) is_stalled_ = false;
+  disk_progress_at_ = now_;
   journal_.persisted(persisted.seq);
   while (const std::optional<Saved> saved = journal_.next()) {
     unsaved_bytes_ -= size_of(saved->record);
-    take(saved->record);
-    if (saved->letter) tell(saved->letter->to, saved->letter->message, ready);
+    // Other records describe state that is already in memory.
+    if (const Entry* entry = std::get_if<Entry>(&saved->record)) take_entry(*entry);
+    if (!saved->letter) continue;
+    position_.acknowledged = persisted.seq.value;
+    tell(saved->letter->to, saved->letter->message, ready);
   }
+  continue_scan(ready);
   if (is_snapshot_due()) begin_snapshot(ready);
 }
 
 void Store::take(const Record& record) {
   std::visit(core::Overloaded{
                  [&](const Entry& entry) { take_entry(entry); },
-                 [&](const Promise& promise) { epoch_ = std::max(epoch_, promise.epoch); },
+                 [&](const Promise& promise) {
+                   epoch_ = std::max(epoch_, promise.epoch);
+                   if (promise.positions) positions_ = *promise.positions;
+                 },
                  [&](const Founding& founding) { take_founding(founding); },
              },
              record);

@@ -7,6 +7,7 @@
 //   requests.cpp   what clients ask: writes go through the leader, reads through any node
 //   copies.cpp     what nodes tell each other about one key, until enough of them agree
 //   compare.cpp    how nodes find out which keys they lack
+//   health.cpp     how a node detects that its disk is full, stalled or rolled back
 //   snapshot.cpp   how the log on disk stays short
 //
 // A node knows an entry when it is on its disk, and not before: so whatever it says or shows has
@@ -36,8 +37,8 @@ class Store {
  public:
   using Protocol = store::Protocol;
 
-  /// Draws nothing, so the seed has no effect.
-  Store(const Config& config, std::uint64_t) : config_(config) {}
+  /// The seed only identifies this run of the node.
+  Store(const Config& config, std::uint64_t seed) : config_(config), position_{.run = seed} {}
 
   void step(const core::Now& now, const Input& input, Ready& ready) noexcept;
   std::optional<core::Instant> next_timeout() const;
@@ -55,6 +56,8 @@ class Store {
   bool is_founded() const { return founding_ || !disk_; }  // see founding.cpp
   const std::map<std::string, Entry>& copies() const { return copies_; }
   std::uint64_t fingerprint() const { return fingerprint_; }
+  std::optional<DiskFault> disk_fault(core::NodeId node) const;  // as of its last heartbeat
+  Heartbeat heartbeat() const;
 
  private:
   /// A client of this node, or a node that asks on behalf of its own.
@@ -75,6 +78,7 @@ class Store {
     std::map<core::NodeId, Version> seen = {};  // what each node has, as far as it has said so
     core::Instant until = {};
     Epoch forwarded_in = 0;  // another node sees to it, the leader of this epoch; 0: this one does
+    core::Instant asked_at = {};
   };
 
   /// What becomes known when it is on the disk, and what may be said then.
@@ -87,7 +91,16 @@ class Store {
   struct Neighbour {
     Heartbeat said;
     core::Instant heard_at;
-    std::string compared_to;  // the key up to which their copies were compared
+    std::string compared_to;           // the key up to which their copies were compared
+    core::Instant compare_at;          // the next scan starts no earlier
+    std::uint64_t scanned_copies = 0;  // its fingerprint when the last scan started
+  };
+
+  /// An anti-entropy pass over the keys of one other node.
+  struct Scan {
+    core::NodeId node;
+    std::string after;                      // where the last requested chunk starts
+    std::optional<core::Instant> deadline;  // for that chunk; none: it has arrived
   };
 
   /// That is being written, key by key.
@@ -98,6 +111,7 @@ class Store {
 
   // Inputs.
   void on_start(const core::Start<Protocol>& start, Ready& ready);
+  void on_receive(core::NodeId from, const Message& message, Ready& ready);
   void on_message(core::NodeId from, const Message& message, Ready& ready);
   void on_persisted(const core::Persisted& persisted, Ready& ready);
 
@@ -114,6 +128,8 @@ class Store {
   void on_stand(core::NodeId from, const Stand& stand, Ready& ready);
   void on_promised(core::NodeId from, const Promised& promised, Ready& ready);
   void see_epoch(Epoch epoch);
+  void step_down();
+  bool is_outranked_by(core::NodeId node) const;
   bool should_stand() const;
   void stand(Ready& ready);
   void beat(Ready& ready);
@@ -126,7 +142,7 @@ class Store {
   bool found(Ready& ready);
   bool join(const Founding& founding, Ready& ready);
   void take_founding(const Founding& founding);
-  void name_members(Ready& ready) const;
+  void name_members(Ready& ready);
 
   // requests.cpp
   void handle(const Caller& caller, const Command& command, Ready& ready);
@@ -139,6 +155,8 @@ class Store {
   Number begin(Operation operation);
   void end(Number number, const Result& result, Ready& ready);
   void give_up_waiting(Ready& ready);
+  std::optional<Refusal> obstacle_to(const Operation& read) const;
+  void retry_reads(Ready& ready);
   void answer(const Caller& caller, const Result& result, Ready& ready);
 
   // copies.cpp
@@ -151,8 +169,18 @@ class Store {
   void repair_those_behind(Number number, Operation& operation, Ready& ready);
 
   // compare.cpp
-  void compare(core::NodeId with, Ready& ready);
+  void start_scan(core::NodeId node, bool is_idle, Ready& ready);
+  void continue_scan(Ready& ready);
+  void end_scan();
+  void on_chunk_done(core::NodeId from, const Compare& done, Ready& ready);
   void on_compare(core::NodeId from, const Compare& compare, Ready& ready);
+
+  // health.cpp
+  void check_disk(Ready& ready);
+  bool is_write_overdue() const;
+  std::uint64_t disks_with_room() const;
+  void check_positions(core::NodeId from, const Heartbeat& heartbeat, Ready& ready);
+  bool is_rolled_back() const;
 
   // snapshot.cpp
   bool is_snapshot_due() const;
@@ -175,6 +203,9 @@ class Store {
   // Which disks belong to the cluster.
   std::optional<core::DiskId> disk_;  // this node's
   std::optional<Founding> founding_;  // none: there is no cluster yet
+  Position position_;                 // of this node's disk
+  Positions positions_;               // of all disks; empty until there is a cluster
+  bool are_positions_saved_ = true;
 
   // Who leads.
   Epoch epoch_ = 0;  // the highest that this node has heard of
@@ -193,10 +224,15 @@ class Store {
 
   // The disk.
   bool room_ = true;
+  bool is_stalled_ = false;
+  std::optional<DiskFault> disk_fault_;
+  core::Instant disk_progress_at_;  // when it last completed a write, or was idle
   core::Journal<Protocol, Saved> journal_;
   std::uint64_t unsaved_bytes_ = 0;
   std::uint64_t log_bytes_ = 0;  // about, since the last snapshot
   std::optional<Snapshot> snapshot_;
+
+  std::optional<Scan> scan_;
 };
 
 }  // namespace store

@@ -17,13 +17,13 @@ std::uint64_t Store::digest() const {
   digest.add(last_write_number_).add(beat_at_).add(steady_since_);
   for (const auto& [node, neighbour] : neighbours_) {
     digest.add(node).add(wire::encode(neighbour.said)).add(neighbour.heard_at);
-    digest.add(neighbour.compared_to);
+    digest.add(neighbour.compared_to).add(neighbour.compare_at).add(neighbour.scanned_copies);
   }
   for (const auto& [number, operation] : operations_) {
     digest.add(number).add(std::uint64_t{operation.writes}).add(operation.nodes_needed);
     digest.add(wire::encode(operation.at_least)).add(wire::encode(operation.newest));
     for (const auto& [node, version] : operation.seen) digest.add(node).add(wire::encode(version));
-    digest.add(operation.until).add(operation.forwarded_in);
+    digest.add(operation.until).add(operation.forwarded_in).add(operation.asked_at);
     digest.add(operation.caller.session).add(operation.caller.request);
     digest.add(operation.caller.forwarder).add(operation.caller.number);
   }
@@ -35,7 +35,16 @@ std::uint64_t Store::digest() const {
     digest.add(after).add(wire::encode(saved.record));
     if (saved.letter) digest.add(saved.letter->to).add(wire::encode(saved.letter->message));
   }
-  digest.add(log_bytes_);
+  digest.add(log_bytes_).add(disk_progress_at_).add(std::uint64_t{is_stalled_});
+  if (disk_fault_) digest.add(std::uint64_t{static_cast<std::uint8_t>(*disk_fault_)});
+  const auto add_position = [&](const Position& at) {
+    digest.add(at.incarnation).add(at.run).add(at.recovered).add(at.acknowledged);
+  };
+  add_position(position_);
+  for (const Position& position : positions_) add_position(position);
+  digest.add(std::uint64_t{are_positions_saved_});
+  if (scan_)
+    digest.add(scan_->node).add(scan_->after).add(scan_->deadline.value_or(core::Instant()));
   if (snapshot_) digest.add(snapshot_->covers).add(snapshot_->saved_to);
   return digest.value();
 }

@@ -1,4 +1,4 @@
-add_library(store_http STATIC http.cpp http_client.cpp members.cpp story.cpp)
+add_library(store_http STATIC http.cpp http_client.cpp members.cpp readiness.cpp story.cpp)
 target_compile_options(store_http PRIVATE ${LAB_WARNINGS})
 target_link_libraries(store_http PUBLIC store_core api page)
 lab_embed(store_http openapi.yaml openapi.hpp store::openapi_yaml)

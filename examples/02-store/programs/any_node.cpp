@@ -7,6 +7,7 @@
 
 #include "any_store.hpp"
 #include "api/answer.hpp"
+#include "catch_up.hpp"
 #include "http.hpp"
 #include "messages_wire.hpp"
 #include "net/json_object.hpp"
@@ -23,6 +24,7 @@ class HeardStore : public AnyStore {
 
   void step(const core::Now& now, const core::Input<Protocol>& input,
             core::Ready<Protocol>& ready) noexcept {
+    if (const auto line = catch_up_.see(now.mono, input)) net::log_info(*line);
     const std::size_t first = ready.messages.size();
     AnyStore::step(now, input, ready);
     for (std::size_t i = first; i < ready.messages.size(); ++i) {
@@ -32,6 +34,8 @@ class HeardStore : public AnyStore {
   }
 
   core::NodeId leader() const { return said_.leader; }
+  Epoch epoch() const { return said_.epoch; }
+  NotReady not_ready() const { return has_spoken_ ? why_not_ready(said_, true) : std::nullopt; }
   std::uint64_t fingerprint() const { return said_.copies; }
 
   std::string cluster_json() const {
@@ -51,10 +55,13 @@ class HeardStore : public AnyStore {
       net::log_info("epoch " + std::to_string(heartbeat.epoch) + "  " + what + whom);
     }
     said_ = heartbeat;
+    has_spoken_ = true;
   }
 
   core::NodeId id_;
   Heartbeat said_;
+  bool has_spoken_ = false;  // a single node, or an early stage, sends no heartbeats
+  CatchUpProgress catch_up_;
 };
 
 /// What the shipped Api asks of a core to answer for a key, it asks of one that knows nothing.
@@ -68,18 +75,15 @@ class AnyApi {
       return std::unexpected(net::json_response(200, core.cluster_json() + "\n"));
     }
     return std::unexpected(api::not_done(404, "not_here",
-                                         "A core that is another process has /kv/{key}, /cluster "
-                                         "and /openapi.yaml. It has no live page."));
+                                         "With --core, a node serves /kv/{key}, /cluster and "
+                                         "/openapi.yaml, but has no dashboard and no /copies."));
   }
-  Silence asked(const Command& command) const { return api_.asked(command); }
-  net::HttpResponse response(const HeardStore& core, const Silence& asked,
+  Version asked(const Command& command) const { return api_.asked(command); }
+  net::HttpResponse response(const HeardStore& core, const Version& at_least,
                              const Result& result) const {
-    net::HttpResponse response = api_.response(nobody_, asked, result);
-    if (core.leader() != core::NodeId{}) {
-      response.headers.push_back({"Store-Leader", std::to_string(core.leader().value)});
-    }
-    return response;
+    return response_to(result, at_least, core.epoch(), core.leader());
   }
+  NotReady not_ready(const HeardStore& core) const { return core.not_ready(); }
   std::string state(const HeardStore& core) const {
     return net::ObjectText()
         .json("cluster", core.cluster_json())

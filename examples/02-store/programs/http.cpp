@@ -182,32 +182,45 @@ net::HttpResponse bytes(const Found& found) {
   return with_version(std::move(response), found.version);
 }
 
-net::HttpResponse refused(Refusal why) {
+net::HttpResponse refused(Refusal why, const Version& at_least, Epoch epoch) {
   const auto no = [&](unsigned status, std::string_view detail) {
     return api::not_done(status, wire::name_of(why), detail);
   };
   switch (why) {
     case Refusal::no_leader:
-      return no(503,
-                "This node hears no leader, and only a leader takes writes. Nothing was changed. "
-                "Reads at level=one are answered; ask again a little later.");
+      if (at_least.epoch > epoch) {
+        return no(503,
+                  "This node knows no leader whose epoch is as new as at-least. Nothing was "
+                  "changed. Try another node. If the cluster was reset or restored from a backup, "
+                  "retry without at-least.");
+      }
+      return no(
+          503,
+          "This node cannot reach a leader, and only a leader accepts writes. Nothing was changed. "
+          "Retry shortly; GET /ready gives the cause. Reads at level=one still work.");
     case Refusal::too_few_nodes:
       return no(503,
-                "Too few nodes are heard for this level. Nothing was changed. At level=one this "
-                "node answers with what it has; ask again when the others are back.");
+                "Too few replicas are reachable for this level. Nothing was changed. Retry when "
+                "they are back, or read this node's replica with level=one.");
     case Refusal::too_old:
+      if (at_least == Version{})
+        return no(504, "The read timed out because too few replicas responded. Retry it.");
       return no(504,
-                "Too few nodes answered in time, or none of them has the key as new as at-least "
-                "says. Ask again. If it stays so, that write may have been lost with its leader: "
-                "without at-least you get what there is.");
+                "Too few replicas responded in time with a version as new as at-least. Retry the "
+                "read. If this persists, that write was lost with its leader or the cluster was "
+                "reset: omit at-least to read the current value.");
     case Refusal::too_busy:
-      return no(429, "Too many requests wait. Nothing was changed; ask again a little later.");
+      return no(429,
+                "Too many requests are pending, or the disk cannot keep up. Nothing was changed. "
+                "Retry shortly, or try another node.");
     case Refusal::no_room:
-      return no(507, "The leader's disk is full. Nothing was changed; reads are still answered.");
+      return no(507,
+                "A disk that this request needs is full. Nothing was changed. Free some space, or "
+                "try another node or a lower level.");
     case Refusal::too_large:
       return no(413,
-                "The value would be larger than a value may be, or all of them together. Nothing "
-                "was changed.");
+                "The value exceeds 1 MiB, or the store would exceed 256 MiB. Nothing was changed. "
+                "Send a smaller value or delete some keys.");
     case Refusal::invalid:
       return no(400, "The key is empty or too long.");
   }
@@ -215,9 +228,9 @@ net::HttpResponse refused(Refusal why) {
 }
 
 /// The header that names the leader.
-net::HttpResponse with_leader(const ToldStore& core, net::HttpResponse response) {
-  if (core.leader() == core::NodeId{}) return response;
-  response.headers.push_back({"Store-Leader", std::to_string(core.leader().value)});
+net::HttpResponse with_leader(core::NodeId leader, net::HttpResponse response) {
+  if (leader == core::NodeId{}) return response;
+  response.headers.push_back({"Store-Leader", std::to_string(leader.value)});
   return response;
 }
 
@@ -249,25 +262,31 @@ Asking Api::command(const ToldStore& core, const HttpRequest& request) const {
   const auto found = routes_.find(request);
   if (!found) return std::unexpected(found.error());
   auto asked = found->handler(core, found->parameters, request);
-  if (!asked) return std::unexpected(with_leader(core, std::move(asked).error()));
+  if (!asked) return std::unexpected(with_leader(core.leader(), std::move(asked).error()));
   return asked;
 }
 
-net::HttpResponse Api::response(const ToldStore& core, const Silence&, const Result& result) const {
+Version Api::asked(const Command& command) const {
+  return std::visit([](const auto& request) { return request.at_least; }, command);
+}
+
+net::HttpResponse response_to(const Result& result, const Version& at_least, Epoch epoch,
+                              core::NodeId leader) {
   const auto written = [](const Written& done) {
     return with_version(api::no_content(), done.version);
   };
   const auto missing = [](const Missing& none) {
     return with_version(api::not_done(404, "no_such_key", "There is no such key."), none.version);
   };
-  return with_leader(core, std::visit(core::Overloaded{
-                                          written,
-                                          missing,
-                                          [](const Found& found) { return bytes(found); },
-                                          [](const Refused& no) { return refused(no.reason); },
-                                          [](const Unknown&) { return api::unknown(); },
-                                      },
-                                      result));
+  return with_leader(
+      leader, std::visit(core::Overloaded{
+                             written,
+                             missing,
+                             [](const Found& found) { return bytes(found); },
+                             [&](const Refused& no) { return refused(no.reason, at_least, epoch); },
+                             [](const Unknown&) { return api::unknown(); },
+                         },
+                         result));
 }
 
 std::string Api::state(const ToldStore& core) const {

@@ -25,6 +25,7 @@
 
 #include "net/http.hpp"
 #include "net/routes.hpp"
+#include "readiness.hpp"
 #include "story.hpp"
 
 namespace store {
@@ -34,16 +35,26 @@ using Asking = std::expected<Command, net::HttpResponse>;
 /// From "8.3", as it stands in an ETag and behind at-least=.
 std::optional<Version> parse_version(std::string_view text);
 
+/// As sent by a node that knows this epoch and this leader (0: none).
+net::HttpResponse response_to(const Result& result, const Version& at_least, Epoch epoch,
+                              core::NodeId leader);
+
 /// Between HTTP and the core (net/node.hpp). It looks at the core for what only that knows.
 class Api {
  public:
   Api();
 
   Asking command(const ToldStore& core, const net::HttpRequest& request) const;
-  /// No answer depends on what was asked.
-  Silence asked(const Command&) const { return {}; }
-  net::HttpResponse response(const ToldStore& core, const Silence& asked,
-                             const Result& result) const;
+  /// The command's at-least, which may explain a rejection.
+  Version asked(const Command& command) const;
+  net::HttpResponse response(const ToldStore& core, const Version& at_least,
+                             const Result& result) const {
+    return response_to(result, at_least, core.epoch(), core.leader());
+  }
+
+  NotReady not_ready(const ToldStore& core) const {
+    return why_not_ready(core.heartbeat(), core.is_founded());
+  }
 
   /// What GET /cluster tells, and a little more.
   std::string state(const ToldStore& core) const;

@@ -18,7 +18,7 @@ std::expected<void, std::string> join(std::string_view peers, net::NodeOptions& 
                                       Config& config) {
   config.self = options.node;
   if (peers.empty()) {
-    if (options.node.value != 1) return std::unexpected("without --peers a node has the id 1");
+    if (options.node.value != 1) return std::unexpected("--id must be 1 unless --peers is given");
     config.members = {{options.node, "127.0.0.1:" + std::to_string(options.peers->port)}};
     return {};
   }
@@ -28,14 +28,14 @@ std::expected<void, std::string> join(std::string_view peers, net::NodeOptions& 
   std::ranges::sort(config.members, {}, &core::Peer::id);
   // Epochs are numbered by these ids.
   if (config.members.back().id.value != config.members.size()) {
-    return std::unexpected("--peers: the ids are 1, 2, 3 and so on, none left out");
+    return std::unexpected("--peers: the ids must be 1, 2, 3 and so on, without gaps");
   }
   if (config.members.size() > most_nodes) {
-    return std::unexpected("--peers: there are at most " + std::to_string(most_nodes));
+    return std::unexpected("--peers: the maximum number of nodes is " + std::to_string(most_nodes));
   }
   if (options.node.value < 1 || options.node.value > config.members.size()) {
-    return std::unexpected("--peers does not name node " + std::to_string(options.node.value) +
-                           " itself");
+    return std::unexpected("--peers must include this node, whose id is " +
+                           std::to_string(options.node.value));
   }
   options.peers->port = net::parse_address(config.members[options.node.value - 1].address)->port;
   return {};

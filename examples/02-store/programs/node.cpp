@@ -10,30 +10,30 @@
 namespace {
 
 constexpr const char* how_to_take_in =
-    ". A disk that was emptied is a lost member. To take in a new one, stop all nodes and start "
+    ". An emptied disk cannot rejoin by itself. To add a disk or a node, stop all nodes and start "
     "them with --new-cluster";
 
 void add_store_flags(flags::Flags& flags, store::Config& config) {
-  flags.add("--heartbeat-ms", config.heartbeat_ms, {1, 30'000}, "How often the others are told");
+  flags.add("--heartbeat-ms", config.heartbeat_ms, {1, 30'000}, "Interval between heartbeats");
   flags.add("--silence-ms", config.silence_ms, {10, 60'000},
-            "A node that is not heard for so long counts as gone");
+            "Timeout after which a silent node counts as down, or a disk as stalled");
   flags.add("--steady-ms", config.steady_ms, {0, 600'000},
-            "A node that comes back waits so long before it takes the lead over");
+            "How long a returning node waits before it replaces a working leader");
   flags.add("--request-timeout-ms", config.request_timeout_ms, {10, 600'000},
-            "How long a client waits before it is told what is known");
+            "Deadline for each request; after that it gets 504");
   flags.add("--max-waiting", config.max_waiting, {1, 1'000'000},
-            "Requests that wait for an answer; beyond: 429");
+            "Maximum number of pending requests; further ones get 429");
   flags.add("--snapshot-bytes", config.snapshot_bytes, {1 << 10, 1 << 30},
-            "A snapshot is due when the log has grown by so much");
+            "Take a snapshot when the log exceeds the stored data by this many bytes");
   flags.turn("--new-cluster", config.new_cluster, true,
-             "Found a new cluster with what is on the disks, for when one was lost or replaced: "
-             "for one start, and for all nodes");
+             "Form a new cluster from the existing data, to replace a disk, restore a backup or "
+             "change the number of nodes. Pass it to all nodes, for one start only");
 }
 
 }  // namespace
 
 int main(int argc, char** argv) {
-  flags::Flags flags("A node of the store: it keeps a copy of every key, and one node leads");
+  flags::Flags flags("A node of the replicated key-value store");
   net::NodeOptions options;
   options.system = "store";
   options.http.port = 4201;
@@ -46,20 +46,19 @@ int main(int argc, char** argv) {
   flags.default_is("--port", "4200 + id");
   flags.default_is("--peer-port", "as in --peers");
   flags.add("--peers", peers,
-            "All nodes, the same for each, as ID=HOST:PORT with commas between: "
-            "1=127.0.0.1:4211,2=127.0.0.1:4212,... The cluster is founded once all of them run. "
-            "Without it, this node is alone");
+            "All nodes as a comma-separated list of ID=HOST:PORT, identical on every node: "
+            "1=127.0.0.1:4211,2=127.0.0.1:4212,... The cluster forms once all of them are running. "
+            "Omit it to run a single node");
   add_store_flags(flags, config);
   std::string core;
-  flags.add("--core", core, "Run this command as the core, by lines of JSON");
+  flags.add("--core", core, "Run this command as the core, exchanging lines of JSON with it");
   flags.check([&] {
     if (!flags.given("--port")) {
       options.http.port = static_cast<std::uint16_t>(4200 + options.node.value);
     }
     if (config.heartbeat_ms >= config.silence_ms) {
       return std::string(
-          "--heartbeat-ms must be less than --silence-ms: nodes "
-          "must be heard in time");
+          "--heartbeat-ms must be less than --silence-ms, or healthy nodes would time out");
     }
     const std::uint16_t peer_port = options.peers->port;
     const auto joined = store::join(peers, options, config);

@@ -15,6 +15,9 @@ info:
     arrive whole), 413 (a body above 1 MiB), 417, 431, 501, 505, and 503 (too many connections, or
     the node is stopping). After those below 500 nothing was done; take the others for unknown.
 
+    There are no conditional or partial writes. A PUT or DELETE with If-Match, If-None-Match,
+    If-Unmodified-Since, If, Content-Range, Range or Idempotency-Key is rejected with 400.
+
     HEAD is taken wherever GET is.
 servers: [{url: /}]
 
@@ -55,6 +58,7 @@ paths:
         "429": {$ref: "#/components/responses/TooMany"}
         "503": {$ref: "#/components/responses/Later"}
         "504": {$ref: "#/components/responses/TooOld"}
+        "507": {$ref: "#/components/responses/NoRoom"}
     put:
       operationId: put
       summary: Give a key a value
@@ -145,7 +149,7 @@ paths:
       summary: Is the node well?
       responses:
         "200":
-          description: It is. Whether it hears a leader, /cluster tells.
+          description: It is running. /ready reports whether it can serve.
           content:
             application/json:
               schema:
@@ -154,6 +158,28 @@ paths:
                 additionalProperties: false
                 properties: {status: {enum: [ok, disk_full]}}
         "405": {$ref: "#/components/responses/OtherMethod"}
+
+  /ready:
+    get:
+      operationId: ready
+      summary: Can this node serve reads and writes at quorum?
+      responses:
+        "200":
+          description: It can.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [status]
+                additionalProperties: false
+                properties: {status: {const: ready}}
+        "405": {$ref: "#/components/responses/OtherMethod"}
+        "503":
+          description: |
+            It cannot. The reason is no_cluster, bootstrapping, too_few_nodes, no_leader, disk_full,
+            disk_stalled or disk_rolled_back.
+          headers: {Retry-After: {$ref: "#/components/headers/RetryAfter"}}
+          content: {application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}}
 
   /metrics:
     get:
@@ -310,7 +336,7 @@ components:
       description: No answer came in time. The change may have been made, may still be made, or not.
       content: {application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}}
     NoRoom:
-      description: The leader's disk is full. Nothing was changed; reads are still answered.
+      description: A disk that this request needs is full. Nothing was changed.
       content: {application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}}
 
   schemas:
@@ -362,5 +388,5 @@ components:
         reason:
           description: Missing where the request did not get as far as the store.
           enum: [bad_request, no_such_key, unknown, no_leader, too_few_nodes, too_old, too_busy, no_room,
-                 too_large, invalid]
+                 too_large, invalid, no_cluster, bootstrapping, disk_full, disk_stalled, disk_rolled_back]
         outcome: {enum: [not_done, unknown]}

@@ -15,16 +15,25 @@ void ToldStore::step(const core::Now& now, const Input& input, Ready& ready) noe
   see(input);
   const auto* received = std::get_if<core::Receive<Protocol>>(&input);
   const Compare* list = received ? std::get_if<Compare>(&received->message) : nullptr;
-  if (list != nullptr && list->after.empty()) lists_[received->from] = *list;
+  if (list != nullptr && list->after.empty() && list->step != CompareStep::done) {
+    lists_[received->from] = *list;
+  }
+  if (const auto line = catch_up_.see(now.mono, input)) add(*line);
+  const std::size_t listed = config().members.size();
   const std::size_t first = ready.writes.size();
   const bool was_founded = is_founded();
   Store::step(now, input, ready);
   for (std::size_t i = first; i < ready.writes.size(); ++i) see(ready.writes[i]);
   if (std::holds_alternative<core::Start<Protocol>>(input)) {
-    add("starts, with " + std::to_string(copies().size()) + " keys");
-    if (!is_founded()) add("belongs to no cluster yet: one is founded when all nodes run");
+    add("starts with " + std::to_string(copies().size()) + " keys");
+    if (!is_founded()) add("belongs to no cluster yet: waiting for all nodes in --peers");
   } else if (is_founded() && !was_founded) {
-    add("belongs to a cluster now");
+    add("joined a cluster of size " + std::to_string(config().members.size()));
+  }
+  if (config().members.size() != listed) {
+    add("the cluster keeps its size of " + std::to_string(config().members.size()) +
+        ", although --peers lists " + std::to_string(listed) +
+        ". To resize it, stop all nodes and start them with --new-cluster");
   }
   tell_who_is_heard();
   tell_who_leads();
@@ -48,10 +57,12 @@ void ToldStore::tell_who_is_heard() {
   for (const core::Peer& member : config().members) {
     if (member.id == config().self || hears(member.id) == heard_.contains(member.id)) continue;
     if (heard_.erase(member.id) > 0) {
-      add("hears " + name(member.id) + " no more");
+      const bool is_excluded = disk_fault(member.id) == DiskFault::rolled_back;
+      add(name(member.id) +
+          (is_excluded ? " is excluded: its disk was rolled back" : " is unreachable"));
     } else {
       heard_.insert(member.id);
-      add("hears " + name(member.id));
+      add(name(member.id) + " is reachable");
     }
   }
 }
@@ -59,10 +70,10 @@ void ToldStore::tell_who_is_heard() {
 void ToldStore::tell_who_leads() {
   const std::string in_epoch = "epoch " + std::to_string(epoch()) + "  ";
   if (role() == Role::candidate && told_role_ != role()) {
-    add(in_epoch + "wants to lead: it is the highest that hears a majority");
+    add(in_epoch + "starts an election");
   }
   if (role() == Role::leader && told_role_ != role()) add(in_epoch + "leads");
-  if (role() != Role::leader && told_role_ == Role::leader) add(in_epoch + "leads no more");
+  if (role() != Role::leader && told_role_ == Role::leader) add(in_epoch + "steps down");
   if (role() != Role::leader && leader() != told_leader_ && leader() != core::NodeId{}) {
     add(in_epoch + "follows " + name(leader()));
   }

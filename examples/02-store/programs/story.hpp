@@ -6,6 +6,7 @@
 #include <set>
 #include <string>
 
+#include "catch_up.hpp"
 #include "net/story.hpp"
 #include "store.hpp"
 
@@ -29,6 +30,7 @@ class ToldStore : public Store, net::Story {
   void tell_who_is_heard();
   void tell_who_leads();
 
+  CatchUpProgress catch_up_;
   Role told_role_ = Role::follower;
   core::NodeId told_leader_;
   std::set<core::NodeId> heard_;

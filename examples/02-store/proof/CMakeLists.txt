@@ -9,6 +9,7 @@ endif()
 # Any core of the store, judged by its promises alone: built once for all of them.
 lab_library(store_any_sim SOURCES any_program.cpp LINKS store_any store_proof)
 lab_program(store_promises SOURCES any_main.cpp LINKS store_core store_any_sim)
+lab_program(store_stdio SOURCES stdio_main.cpp LINKS store_core child)
 
 # The stages, judged in the same way: store_1-one-node_sim and so on. They are built on demand.
 foreach(stage IN ITEMS 1-one-node 2-copies 3-bully)

@@ -12,6 +12,7 @@ const core::Bytes photos("[\"lake.jpg\"]");
 const Entry written{"albums/alps", version, photos};
 const Entry deleted{"albums/alps", version, {}};
 const Founding founding{{{11}, {12}, {13}}};
+const Positions positions{{2, 77, 5, 9}};
 
 TEST(StoreMessages, KeepTheFormatOfCommands) {
   wire::Golden golden("commands");
@@ -40,6 +41,10 @@ TEST(StoreMessages, KeepTheFormatBetweenNodes) {
   wire::Golden golden("messages");
   golden.add("heartbeat", Heartbeat{8, core::NodeId{2}, true, 17, founding});
   golden.add("heartbeat without a cluster", Heartbeat{0, {}, true, 17, {}});
+  for (const auto& known : wire::description<DiskFault>.values) {
+    golden.add("heartbeat with a disk that is " + std::string(known.name),
+               Heartbeat{8, {}, true, 17, {}, known.value, positions});
+  }
   golden.add("stand", Stand{8, {}});
   golden.add("stand to found a cluster", Stand{3, 3});
   golden.add("promised", Promised{8, core::DiskId{11}, 17});
@@ -53,6 +58,8 @@ TEST(StoreMessages, KeepTheFormatBetweenNodes) {
   golden.add("forwarded", Forwarded{5, Written{version}});
   golden.add("compare", Compare{"a", "b", {KeyVersion{"albums/alps", version}}});
   golden.add("compare the last", Compare{"a", {}, {}});
+  golden.add("compare and reply", Compare{"a", {}, {}, CompareStep::request});
+  golden.add("compared", Compare{"a", "b", {}, CompareStep::done});
   golden.expect_every_alternative<Message>();
   golden.check();
 }
@@ -62,6 +69,7 @@ TEST(StoreMessages, KeepTheFormatOfRecordsOnDisk) {
   golden.add("an entry", Record(written));
   golden.add("a deletion", Record(deleted));
   golden.add("a promise", Record(Promise{8}));
+  golden.add("a promise with positions", Record(Promise{8, positions}));
   golden.add("a founding", Record(founding));
   golden.expect_every_alternative<Record>();
   golden.check();

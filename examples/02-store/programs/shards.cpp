@@ -17,6 +17,7 @@
 #include "http_client.hpp"
 #include "net/program.hpp"
 #include "photos.hpp"
+#include "wire/to_json.hpp"
 
 namespace {
 
@@ -84,20 +85,30 @@ std::expected<void, std::string> ask(const std::string& server,
   options.client.max_connections = 64;
   options.client.max_waiting = static_cast<std::uint32_t>(work.size());
   std::size_t done = 0;
+  std::string cause = "the run was interrupted";
   std::unique_ptr<Host> host;
   auto opened = Host::open({}, options, {}, [&](const store::Learned& learned) {
     results[learned.number] = learned.result;
     const bool is_done = std::holds_alternative<store::Written>(learned.result) ||
                          std::holds_alternative<store::Found>(learned.result);
     if (is_done) ++done;
+    if (!is_done) cause = "a request ended with " + wire::to_json(learned.result);
     if (!is_done || done == work.size()) host->stop();
   });
   if (!opened) return std::unexpected(opened.error());
   host = std::move(*opened);
   for (const store::Asked& asked : work) host->submit(asked);
+  std::function<void(std::size_t)> watch = [&](std::size_t before) {
+    host->after(std::chrono::seconds(10), [&, before] {
+      if (done > before) return watch(done);
+      cause = "no response for 10 s. Check that it is running";
+      host->stop();
+    });
+  };
+  watch(0);
   if (auto ran = host->run(); !ran) return ran;
   if (done == work.size()) return {};
-  return std::unexpected("the store at " + server + " has not done all that it was asked");
+  return std::unexpected("the store at " + server + " did not complete all requests: " + cause);
 }
 
 /// Has the store of each photo carry out a command for it. Result n is that for photo n.
@@ -163,7 +174,7 @@ int main(int argc, char** argv) {
   net::ClientHostOptions options;
   net::add_client_flags(flags, options);
   flags.check([&] {
-    return options.client.servers.size() == 4 ? "" : "--server must be there four times";
+    return options.client.servers.size() == 4 ? "" : "--server must be given exactly four times";
   });
   if (const auto ended = flags.parse(argc, argv)) return *ended;
   net::start_log();

@@ -1,4 +1,6 @@
 // The simulator of the store: store_sim sim|replay|hashes. See lib/sim/README.md.
+#include <chrono>
+
 #include "client_wire.hpp"
 #include "promises.hpp"
 #include "sim/main.hpp"
@@ -14,6 +16,26 @@ struct System : Workload {
 
   /// Other cores need not notice an emptied disk.
   static sim::FaultSet faults() { return Workload::faults() | sim::mistakes; }
+
+  /// In a quarter of the runs all clients compete for one key, at levels that must be linearizable,
+  /// on a cluster that is mostly up. That exposes a write that takes effect twice.
+  static Options draw_options(core::Prng& prng) {
+    Options options = Workload::draw_options(prng);
+    if (prng.below(4) != 0) return options;
+    options.keys = 1;
+    options.one_percent = options.delete_percent = 0;
+    options.read_percent = 60;
+    options.short_cuts = options.power_cuts = 0;
+    return options;
+  }
+
+  /// Those runs get bursts of requests, and a network on which duplicates arrive much later.
+  static sim::Cluster cluster(const Options& options) {
+    sim::Cluster cluster = Workload::cluster(options);
+    const bool is_contended = options.keys == 1 && options.one_percent == 0;
+    if (is_contended) cluster.pulse = std::chrono::milliseconds(200);
+    return cluster;
+  }
 };
 
 }  // namespace

@@ -10,6 +10,7 @@
 
 #include "levels.hpp"
 #include "measure.hpp"
+#include "new_disk.hpp"
 #include "report.hpp"
 #include "rig/place.hpp"
 #include "rig/program.hpp"
@@ -28,6 +29,7 @@ struct StoreAsked : bench::Asked {
   std::uint32_t clients = 64;
   std::uint32_t operations = 0;
   std::uint32_t pairs = 30;
+  std::uint32_t new_disk_keys = 100'000;
 };
 
 const bench::Listed our_store{bench::our_name, NODE, ""};
@@ -87,6 +89,7 @@ void run(const StoreAsked& asked) {
   }
   rival.reset();
   bench::show_levels(store, asked.pairs);
+  bench::show_new_disk(our_store.program, setting_of(place, "new-disk"), asked.new_disk_keys);
   if (!asked.json.empty()) bench::write_json(asked.json, disk, bench::columns(), tables);
 }
 
@@ -99,6 +102,10 @@ void add_flags(CLI::App& app, StoreAsked& asked) {
       ->check(CLI::Range(1u, 1'000'000u));
   app.add_option("--pairs", asked.pairs, "Of a write and a read, at each level")
       ->check(CLI::Range(1u, 100'000u))
+      ->capture_default_str();
+  app.add_option("--new-disk-keys", asked.new_disk_keys,
+                 "Keys of 1 kB that are stored before a disk is replaced")
+      ->check(CLI::Range(1u, 200'000u))
       ->capture_default_str();
   bench::add_flags(app, asked, {etcd.name});
 }

@@ -26,10 +26,13 @@
       // The highlighter may have split the command into several text nodes.
       const texts = document.createTreeWalker(code, NodeFilter.SHOW_TEXT);
       let offset = command.index + command[0].length;
-      const text = () => /** @type {Text} */ (texts.currentNode);
-      while (texts.nextNode() && offset > text().length) offset -= text().length;
+      let text = /** @type {Text} */ (texts.nextNode());
+      while (offset > text.length) {
+        offset -= text.length;
+        text = /** @type {Text} */ (texts.nextNode());
+      }
       const flag = document.createElement('span');
-      text().splitText(offset).before(flag);
+      text.splitText(offset).before(flag);
       return flag;
     });
   }

@@ -12,7 +12,7 @@
 
   /** A command goes on in the next line after a backslash. */
   function commandsIn(transcript) {
-    const commands = transcript.matchAll(/^[$>] ((?:.*\\\n)*.*)$/gm);
+    const commands = transcript.matchAll(/^\$ ((?:.*\\\n)*.*)$/gm);
     return Array.from(commands, ([, command]) => command).join('\n');
   }
 

@@ -5,6 +5,7 @@ A transcript NAME is described in tools/book/captures/NAME.txt and stands in src
 
 import re
 from dataclasses import dataclass, field
+from itertools import pairwise
 from pathlib import Path
 
 from . import includes
@@ -22,7 +23,10 @@ Times = dict[str, float]  # seconds by NAME, or NAME:PART
 
 _VISIBLE_MASK = re.compile(r"<[^<>]+>")
 _NAME = re.compile(r"[a-z0-9][a-z0-9-]*")
+SHELL_LANGUAGES = ("console", "sh", "bash", "shell")
 _TYPED_LAB = re.compile(r"\s*(?:\$\s+)?\./lab\b")
+# The book's check has no Docker engine; tests/compose runs the Compose files.
+_MAY_BE_TYPED = re.compile(r"\s*($|\{\{#include|(\$ )?docker compose )")
 
 
 class BadSpec(Exception):
@@ -247,15 +251,15 @@ def parts_in(root: Path, page: Page, fence: Fence) -> list[str]:
 
 
 def check_page(root: Path, page: Page) -> list[Problem]:
-    """Of a chapter: what ./lab is told, and what it answers, is captured and not typed."""
+    """Of a chapter: commands and their output are captured, so a reader copies what the check ran."""
     where = page.path.relative_to(root).as_posix()
     found = []
     for fence in page.fences:
         for number, line in enumerate(fence.body, start=fence.line + 1):
             if _TYPED_LAB.match(line):
                 what = "a command of ./lab is captured, not typed: see ./lab book capture --help"
-            elif fence.language == "console" and _is_typed_output(line):
-                what = "what a command prints is captured, not typed"
+            elif fence.language in SHELL_LANGUAGES and not _MAY_BE_TYPED.match(line):
+                what = "commands and their output are captured, not typed"
             else:
                 continue
             found.append(Problem(where, number, "transcript", what))
@@ -268,6 +272,13 @@ def check_page(root: Path, page: Page) -> list[Problem]:
     return found
 
 
-def _is_typed_output(line: str) -> bool:
-    words = line.strip()
-    return bool(words) and not words.startswith((PROMPT, "> ", "{{#include"))
+def check_prompts(root: Path, page: Page) -> list[Problem]:
+    """Of any page: a copied continuation prompt would be a redirection."""
+    where = page.path.relative_to(root).as_posix()
+    return [
+        Problem(where, number, "transcript", "a continued command must not begin with a > prompt")
+        for fence in page.fences
+        if fence.language in SHELL_LANGUAGES
+        for number, (above, line) in enumerate(pairwise(fence.body), start=fence.line + 2)
+        if above.endswith("\\") and line.lstrip().startswith("> ")
+    ]

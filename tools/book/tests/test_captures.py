@@ -81,9 +81,17 @@ class Transcripts(SampleChapter):
 
     def test_typed_output(self):
         self.append(PAGE, "\n```console\n$ docker compose ps\nnothing\n```\n")
-        self.assert_finds("transcript", "what a command prints is captured")
+        self.assert_finds("transcript", "their output are captured")
 
-    def test_another_command_may_be_typed_and_lab_may_be_on_pages_beside_the_sessions(self):
+    def test_a_typed_command_that_no_check_runs(self):
+        self.append(PAGE, "\n```console\n$ curl http://127.0.0.1:4100\n```\n")
+        self.assert_finds("transcript", "captured, not typed")
+
+    def test_a_continuation_prompt_on_any_page(self):
+        self.append("src/folder/second.md", "\n```console\n$ worker \\\n> --work-ms 1\n```\n")
+        self.assert_finds("transcript", "must not begin with a > prompt")
+
+    def test_docker_compose_may_be_typed_and_lab_may_be_on_pages_beside_the_sessions(self):
         self.append("src/folder/second.md", "\n```console\n$ ./lab up\nThe book\n```\n")
         self.append(PAGE, "\n```console\n$ docker compose ps\n```\n")
         self.assertEqual(self.problems(), [])

@@ -1,0 +1,33 @@
+// What a chapter's copy buttons copy is, byte for byte, what the book's check executes.
+import assert from 'node:assert/strict';
+import { readdirSync, readFileSync } from 'node:fs';
+import { test } from 'node:test';
+
+import { open, visit } from './book.mjs';
+
+const CAPTURES = 'tools/book/captures';
+const commandsOf = (text) => text.split(/(?<!\\)\n/);
+
+test('every copied command of a chapter is one that a capture runs', async (t) => {
+  const executed = new Set(
+    readdirSync(CAPTURES).flatMap((name) => commandsOf(readFileSync(`${CAPTURES}/${name}`, 'utf8'))),
+  );
+  const rows = readFileSync('tools/book/sessions.txt', 'utf8').match(/^(session|beyond) .*/gm);
+  const book = await open();
+  t.after(() => book.close());
+  const page = await book.page();
+  const copied = [];
+  for (const chapter of rows.join(' ').match(/\S+(?=\.md)/g)) {
+    await visit(page, `/${chapter}.html`);
+    const texts = await page
+      .locator('pre:has([title="Copy the commands"])')
+      .evaluateAll((blocks) => blocks.map((block) => window.playground_text(block)));
+    copied.push(...texts.flatMap(commandsOf));
+  }
+  assert.ok(copied.some((command) => command.includes('--work-ms')));
+  const unchecked = copied.filter((command) => !executed.has(`run ${command}`));
+  assert.deepEqual(
+    unchecked.filter((command) => !command.startsWith('docker compose ')),
+    [],
+  );
+});

@@ -53,7 +53,7 @@ class OurWorker : public Worker {
     std::string_view rest = post(connection_, "/queues/bench/leases", request_, 200);
     std::vector<std::string> jobs;
     held_.clear();
-    while (rest.find(R"({"id":")") != std::string_view::npos) {
+    while (rest.contains(R"({"id":")")) {
       Held held;
       held.id = cut(rest, R"({"id":")", '"');
       held.lease = cut(rest, R"("lease":")", '"');

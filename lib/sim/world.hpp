@@ -238,7 +238,7 @@ class World {
   void act(const Move& mistake, const Line& line);
   void act(const OtherList& mistake, const Line& line);
   void act(const HalfDone& fault, const Line& line);
-  void act(const Heal& heal, const Line& line);
+  void act(const Heal& planned, const Line& line);
   void start_anew(core::NodeId id, core::Duration down, std::string_view why);
   std::vector<core::NodeId> healed_nodes(const Heal& heal);
   void try_damaged(core::NodeId id);

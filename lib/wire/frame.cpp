@@ -81,7 +81,7 @@ std::expected<void, FrameError> FrameReader::check_header() {
   // A stream that begins wrongly is refused at its first wrong byte: not everything that connects
   // here will ever send a header's worth.
   const std::string_view begin = header.substr(0, magic.size());
-  if (begin != magic.substr(0, begin.size())) return std::unexpected(FrameError::not_a_frame);
+  if (!magic.starts_with(begin)) return std::unexpected(FrameError::not_a_frame);
   if (header.size() < frame_header_bytes) return {};
   if (crc32c(header.substr(0, header_crc_at)) != get(header, header_crc_at, 4)) {
     return std::unexpected(FrameError::damaged_header);

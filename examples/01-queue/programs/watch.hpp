@@ -80,8 +80,8 @@ class Watch {
   KnownWorker& worker(const std::string& name);
   void stop_asking(const std::string& worker);
   void take(const core::Now& now, const Lease& command, const LeasedTask& task);
-  void complete(const core::Now& now, const Holding& held);
-  void refuse(const core::Now& now, const Holding& held);
+  void complete(const core::Now& now, const Holding& holding);
+  void refuse(const core::Now& now, const Holding& holding);
   Held::iterator find(const Holding& holding);
   bool is_asked_about(TaskId task) const;
   void end(const core::Now& now, Turn turn, Held::iterator held);

@@ -40,6 +40,10 @@ class RaftExercise(LabTest):
         for node in nodes:
             wait_for(lambda node=node: b"alps = lake" in request(node, "/log"), "the entry on every dashboard")
         wait_for(lambda: request("node-5", "/kv/alps") == b"lake", "a read")
+        self.lab_ok("isolate", "node-5")
+        self.assertIsNone(request("node-5", "/kv/alps"))
+        self.lab_ok("heal")
+        wait_for(lambda: request("node-5", "/kv/alps") == b"lake", "a read after the partition")
 
     def test_it_is_not_run_as_another_system(self):
         self.lab_ok("exercise", "start", "raft")

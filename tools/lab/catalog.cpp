@@ -210,9 +210,9 @@ class Reader {
 };
 
 // What the system's own core has kept is not for another.
-void move_data(ProcessSpec& process, const std::string& of) {
+void move_data(ProcessSpec& process, const std::string& variant) {
   const std::string before = process.data.string();
-  process.data += "-" + of;
+  process.data += data_suffix(variant);
   std::ranges::replace(process.command, before, process.data.string());
 }
 
@@ -311,6 +311,12 @@ void try_with(SystemSpec& system, const std::string& flag) {
 
 }  // namespace
 
+std::string data_suffix(const std::string& variant) {
+  constexpr std::string_view mine = "--mine ";
+  if (variant.empty()) return "";
+  return variant.starts_with(mine) ? "-mine-" + variant.substr(mine.size()) : "-any-core";
+}
+
 void use_core(SystemSpec& system, const std::string& command, const fs::path& folder) {
   system.variant = fmt::format("--core '{}'", command);
   try_with(system, system.variant);
@@ -318,7 +324,7 @@ void use_core(SystemSpec& system, const std::string& command, const fs::path& fo
   replace_all(from, "'", "'\\''");
   for (ProcessSpec& process : system.processes) {
     if (process.role != Role::server) continue;
-    move_data(process, "any-core");
+    move_data(process, system.variant);
     process.command.insert(process.command.end(),
                            {"--core", fmt::format("cd '{}' && {}", from, command)});
   }
@@ -330,7 +336,7 @@ void use_program(SystemSpec& system, const std::vector<std::string>& program,
   try_with(system, system.variant);
   for (ProcessSpec& process : system.processes) {
     if (process.role != Role::server) continue;
-    move_data(process, "mine-" + name);
+    move_data(process, system.variant);
     process.command.erase(process.command.begin());
     process.command.insert(process.command.begin(), program.begin(), program.end());
   }

@@ -73,6 +73,9 @@ std::expected<void, Problem> may_have_core(const Catalog& catalog,
                                            const std::vector<SystemSpec>& systems,
                                            const std::string& flag);
 
+// What this SystemSpec::variant appends to the name of a server's data folder.
+std::string data_suffix(const std::string& variant);
+
 // Has the system run COMMAND as its core, from this folder, with a data folder of its own.
 void use_core(SystemSpec& system, const std::string& command, const std::filesystem::path& folder);
 

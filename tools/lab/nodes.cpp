@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <charconv>
 
+#include "catalog.hpp"
 #include "control.hpp"
 #include "terminal.hpp"
 
@@ -28,19 +29,22 @@ std::optional<std::string> RunningNode::ask(const std::string& order,
   return ask_in(folder, order, patience);
 }
 
-std::optional<RunningNode> as_node(const Paths& paths, const ProcessRecord& process) {
+std::optional<RunningNode> as_node(const Paths& paths, const RunRecord& record,
+                                   const ProcessRecord& process) {
   if (process.node == 0) return std::nullopt;
+  const auto system = std::ranges::find(record.systems, process.system, &SystemRecord::name);
+  const std::string suffix = system == record.systems.end() ? "" : data_suffix(system->variant);
   return RunningNode{.number = process.node,
                      .name = process.name,
                      .system = process.system,
                      .state = state_now(process).state,
-                     .folder = paths.data / process.system / process.name};
+                     .folder = paths.data / process.system / (process.name + suffix)};
 }
 
 std::vector<RunningNode> nodes_of(const Paths& paths, const RunRecord& record) {
   std::vector<RunningNode> nodes;
   for (const ProcessRecord& process : record.processes) {
-    if (auto node = as_node(paths, process)) nodes.push_back(std::move(*node));
+    if (auto node = as_node(paths, record, process)) nodes.push_back(std::move(*node));
   }
   return nodes;
 }
@@ -77,8 +81,8 @@ std::expected<RunningNode, Problem> node_named(std::string_view name,
                                  {"By name or by number, there are: " + all}});
 }
 
-std::string faults_of(const Paths& paths, const ProcessRecord& process) {
-  const auto node = as_node(paths, process);
+std::string faults_of(const Paths& paths, const RunRecord& record, const ProcessRecord& process) {
+  const auto node = as_node(paths, record, process);
   if (!node || node->state != "running") return "";
   const std::string answer = node->ask("faults", patience_of_status).value_or("");
   return answer.starts_with("ok ") ? printable(answer.substr(3)) : "";

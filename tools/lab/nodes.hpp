@@ -34,7 +34,8 @@ struct RunningNode {
 };
 
 // Nothing when the process is not a node.
-std::optional<RunningNode> as_node(const Paths& paths, const ProcessRecord& process);
+std::optional<RunningNode> as_node(const Paths& paths, const RunRecord& record,
+                                   const ProcessRecord& process);
 
 // All that should run.
 std::vector<RunningNode> nodes_of(const Paths& paths, const RunRecord& record);
@@ -51,6 +52,6 @@ std::expected<RunningNode, Problem> node_named(std::string_view name,
 
 // The orders that hold at the node, such as "block 3,4; delay 2 150". Empty when there are none,
 // and when the process is no node or cannot answer.
-std::string faults_of(const Paths& paths, const ProcessRecord& process);
+std::string faults_of(const Paths& paths, const RunRecord& record, const ProcessRecord& process);
 
 }  // namespace lab

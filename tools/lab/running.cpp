@@ -61,7 +61,7 @@ std::vector<Row> rows_of(const Paths& paths, const RunRecord& record) {
   std::vector<Row> rows;
   for (const ProcessRecord& process : record.processes) {
     const auto view = views.find(process.name);
-    rows.push_back({process, state_now(process), faults_of(paths, process),
+    rows.push_back({process, state_now(process), faults_of(paths, record, process),
                     view == views.end() ? std::nullopt : std::optional(view->second)});
   }
   return rows;

@@ -106,8 +106,16 @@ std::string heading_of(const Plan& original, const Failure& failure, const Accou
   const std::string seed = "Seed " + std::to_string(original.seed);
   if (!account.title.empty()) return seed + ", " + account.title + ":";
   if (failure.plan.lines.size() == original.lines.size()) return seed + ":";
+  if (failure.plan.lines.size() == 1) return seed + ", shrunk to the requests that end every run:";
   return seed + ", shrunk from " + std::to_string(original.lines.size() - 1) +
          " requests and faults to " + std::to_string(failure.plan.lines.size() - 1) + ":";
+}
+
+/// A failed check of the standard library begins with three lines of template arguments.
+std::string cause_of(const RunResult& result) {
+  const std::size_t assertion = result.what.find("Assertion '");
+  if (!has_crashed(result) || assertion == std::string::npos) return result.what;
+  return "an invalid access, such as an index out of range: " + result.what.substr(assertion);
 }
 
 Rows conclusion_of(const Program& program, const RunResult& result, const Account& account) {
@@ -116,7 +124,7 @@ Rows conclusion_of(const Program& program, const RunResult& result, const Accoun
   rows.resize(std::min(rows.size(), max_state_rows));
   if (!rows.empty()) rows.emplace(rows.begin());
   rows.emplace_back();
-  append_wrapped("broken: " + result.checker + ": " + result.what, rows);
+  append_wrapped("broken: " + result.checker + ": " + cause_of(result), rows);
   const auto promise = std::ranges::find(program.promises, result.checker, &Promise::name);
   if (!account.rule.empty()) {
     append_wrapped("rule: " + account.rule, rows);

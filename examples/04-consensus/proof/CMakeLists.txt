@@ -5,7 +5,7 @@ lab_program(raft_sim
           election_laws.cpp reply_laws.cpp replication_laws.cpp answer_laws.cpp answer_reads.cpp
           snapshot_laws.cpp snapshot_sent_laws.cpp member_laws.cpp transfer_laws.cpp
           client_laws.cpp kv_history.cpp
-  LINKS raft_core sim check)
+  LINKS raft_narrator check)
 
 if(LAB_SIM_ONLY)
   return()

@@ -1,7 +1,12 @@
 // The simulator of the cluster: raft_sim sim|replay|hashes. See lib/sim/README.md.
 #include "client_wire.hpp"
 #include "messages_wire.hpp"
+#include "narrate_plan.hpp"
 #include "raft_sim.hpp"
 #include "sim/main.hpp"
 
-int main(int argc, char** argv) { return sim::main<raft::System>(argc, argv); }
+int main(int argc, char** argv) {
+  sim::Program program = sim::program_of<raft::System>();
+  program.narrate = raft::narrate_plan<raft::System>;
+  return sim::run_program(program, argc, argv);
+}

@@ -206,6 +206,14 @@ TEST(RaftRules, ARandomSeedIsShrunkAndEndsAtTheViolation) {
   EXPECT_EQ(text, first_failure<MistakenNode>(8, 8));
 }
 
+TEST(RaftRules, NameSectionsThatTheBookHas) {
+  for (const RuleText& rule : rule_texts()) {
+    std::ostringstream page;
+    page << std::ifstream(std::filesystem::path(LAB_ROOT) / rule.page).rdbuf();
+    EXPECT_TRUE(page.str().contains("# " + std::string(rule.section))) << rule.section;
+  }
+}
+
 // ---- Rules that a local rule usually anticipates ------------------------------------------------
 
 /// Three nodes whose messages are written by hand.

@@ -8,6 +8,7 @@ from unittest import TestCase
 
 import sample  # noqa: F401 (sets the import path)
 
+# isort: split
 import crashes
 from stages import ROOT
 

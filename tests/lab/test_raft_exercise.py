@@ -24,6 +24,7 @@ class RaftExercise(LabTest):
 
     def test_five_real_nodes_serve_requests_before_they_have_persistence(self):
         self.lab_ok("exercise", "start", "raft", "--in", "python", "--step", "5")
+        self.addCleanup(self.lab, "down")
         port = f"--port=consensus={free_port()}"
         self.assertIn("in a browser", self.lab_ok("up", "consensus", "--mine", "raft", "-d", port))
         nodes = self.processes()

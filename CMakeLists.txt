@@ -27,4 +27,10 @@ if(NOT LAB_SIM_ONLY AND NOT LAB_PROGRAMS_ONLY)
   add_subdirectory(exercises)
 endif()
 
+# `hunt` and `mutants` patch one file of these at a time, and recompile only that file.
+if(LAB_SIM_ONLY AND NOT CMAKE_CROSSCOMPILING)
+  get_property(cores GLOBAL PROPERTY LAB_CORES)
+  set_target_properties(${cores} disk PROPERTIES UNITY_BUILD OFF)
+endif()
+
 lab_write_list_of_cores()

@@ -40,7 +40,7 @@ std::expected<void, std::string> fit_into_open_files(NodeOptions& options) {
   std::uint64_t left = files - files_of_its_own;
   if (options.peers) {
     lower(options.peer_limits.max_incoming, left / 8);
-    left -= 2 * options.peer_limits.max_incoming;  // as many again that this node opens
+    left -= 2ULL * options.peer_limits.max_incoming;  // as many again that this node opens
   }
   HttpLimits& http = options.http_limits;
   lower(http.max_turned_away, left / 8);

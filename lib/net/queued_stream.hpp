@@ -38,6 +38,7 @@ class QueuedStream {
 
   /// Takes everything at once.
   template <class Buffers, class Handler>
+  // NOLINTNEXTLINE(cppcoreguidelines-missing-std-forward): async_initiate forwards it
   auto async_write_some(const Buffers& buffers, Handler&& handler) {
     return boost::asio::async_initiate<Handler, void(Error, std::size_t)>(
         [this](auto done, const Buffers& bytes) {

@@ -58,7 +58,7 @@ def read_units() -> list[Unit]:
         main = Path(entry["file"])
         names = INCLUDE.findall(main.read_text()) if main.parent.name == "Unity" else [main]
         sources = frozenset(path for path in map(relative, names) if path.parts[0] != "build")
-        if "/mine_" not in entry["command"]:  # a reader's code is not ours to lint
+        if "CMakeFiles/mine_" not in entry["command"]:  # a reader's code is not ours to lint
             units.append(Unit(main, sources, entry["command"]))
     needed = []
     covered: set[Path] = set()

@@ -43,7 +43,7 @@ std::optional<Finding> read_finding(const fs::path& log) {
   std::string before;
   while (std::getline(in, line)) {
     const std::size_t at = line.find(flag);
-    if (line.find(replay) != std::string::npos && at != std::string::npos) {
+    if (line.contains(replay) && at != std::string::npos) {
       const std::uint64_t seed = std::strtoull(line.c_str() + at + flag.size(), nullptr, 10);
       const std::string prefix = fmt::format("seed {}: ", seed);
       const std::string told = before.starts_with(prefix) ? before.substr(prefix.size()) : before;

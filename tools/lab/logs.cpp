@@ -74,7 +74,7 @@ int logs(const Paths& paths, const std::string& name, const LogOptions& options)
     return 0;
   }
   const std::filesystem::path file = paths.log / (name + ".log");
-  const bool plain = name.find('/') == std::string::npos;
+  const bool plain = !name.contains('/');
   if (!plain || !std::filesystem::exists(file)) {
     return report({fmt::format("there is no log of '{}'.", printable(name)),
                    {"./lab status names what runs."}});

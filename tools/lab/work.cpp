@@ -92,7 +92,7 @@ int bench(const Paths& paths, const std::string& part, const std::vector<std::st
   const auto is_one = [&](const std::string& name) {
     return fs::exists(paths.root / "bench" / name / ("bench_" + name + ".cpp"));
   };
-  if (part.find('/') != std::string::npos || !is_one(part)) {
+  if (part.contains('/') || !is_one(part)) {
     std::string all;
     for (const auto& entry : fs::directory_iterator(paths.root / "bench")) {
       const std::string name = entry.path().filename();

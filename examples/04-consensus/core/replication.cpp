@@ -50,7 +50,8 @@ bool Raft::contradicts_committed(const AppendEntries& request) const {
                                            : request.prev_log_term >= log_.term_at(commit_index_);
   if (!fits) return true;
   return std::ranges::any_of(request.entries, [&](const Entry& entry) {
-    return ++index <= commit_index_ && !log_.has(index, entry.term);
+    ++index;
+    return index <= commit_index_ && !log_.has(index, entry.term);
   });
 }
 

@@ -110,6 +110,7 @@ struct Node final : Server {
   bool is_log_up_to_date(const RequestVote& candidate) const {
     // Step 2: return false if the candidate's log is behind ours.
     const std::pair theirs{candidate.last_log_term, candidate.last_log_index};
+    // NOLINTNEXTLINE(readability-simplify-boolean-expr): the starter keeps the last return
     if (theirs < std::pair{log.back().term, last_log_index()}) return false;
 
     return true;

@@ -24,7 +24,7 @@ class Watched : public Raft {
  public:
   using Raft::Raft;
 
-  inline static Watch* watch = nullptr;
+  inline static Watch* watch = nullptr;  // NOLINT(readability-identifier-naming): it is public
 
   void step(const core::Now& now, const Input& input, Ready& ready) noexcept {
     Raft::step(now, input, ready);

@@ -47,7 +47,7 @@ class Chat {
   void join(const Request& request, const Join& join, Ready& ready);
   void say(const core::Now& now, const Request& request, const Say& say, Ready& ready);
   void tell_what_is_saved(Ready& ready);
-  void leave(core::SessionId session, const std::string& room, Ready& ready);
+  void leave(core::SessionId session, const std::string& name, Ready& ready);
   Page read(const Read& read) const;
   static void tell_who_is_there(const std::string& name, const Room& room, Ready& ready);
   static void answer(const Request& request, Result result, Ready& ready);

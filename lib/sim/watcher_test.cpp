@@ -11,8 +11,10 @@ class Spy : public toy::Laws {
  public:
   using toy::Laws::Laws;
 
+  // NOLINTBEGIN(readability-identifier-naming): they are public
   static inline std::vector<std::string> told;
   static inline std::uint64_t remembers = 0;
+  // NOLINTEND(readability-identifier-naming)
 
   void on_submit(core::Instant at, ClientId client, const toy::Work& work) override {
     tell(at, client, "submit", to_text(work));

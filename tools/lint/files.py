@@ -40,7 +40,9 @@ def present() -> set[Path]:
 
 
 def added_since(commit: str) -> set[Path]:
-    return present() - listed("ls-tree", "-r", "--name-only", commit)
+    """A file that was only moved, or moved with small edits, is not new."""
+    moved = listed("diff", "--name-only", "--find-renames=80%", "--diff-filter=R", commit)
+    return present() - listed("ls-tree", "-r", "--name-only", commit) - moved
 
 
 def recently_changed() -> set[Path]:

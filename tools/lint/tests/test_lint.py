@@ -70,6 +70,12 @@ class Lint(unittest.TestCase):
             with self.subTest(check.__name__):
                 self.assertEqual(self.findings(check, texts), "")
 
+    def test_a_moved_file_stays_exempt_but_a_copy_is_new(self):
+        files.git("mv", "old.py", "moved.py")
+        shutil.copy("old.js", "copy.js")
+        files.git("add", ".")
+        self.assertEqual(files.added_since("HEAD"), {Path("copy.js")})
+
     def test_clang_tidy_reaches_new_sources_tests_and_headers(self):
         texts = {
             "lib/new.cpp": '#include "new.hpp"\nint SourceName = 0;\n',

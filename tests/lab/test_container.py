@@ -250,7 +250,7 @@ class Container(ContainerMachine):
         self.ok("up", "queue", "-d")
         done = self.lab("test", "tidy")
         self.assertEqual(done.returncode, 1)
-        self.assertIn("with other packages or ports", done.stderr)
+        self.assertIn("lacks packages or ports", done.stderr)
         (self.docker_state / "used").unlink()
         self.ok("test", "tidy")
         self.assertEqual(len(self.asked("run")), 1)

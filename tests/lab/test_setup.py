@@ -34,7 +34,7 @@ class Missing(Machine):
         done = self.lab("up")
         self.assertEqual(done.returncode, 1)
         self.assertIn("Temporary failure resolving", done.stderr)
-        self.assertIn("is the network there?", done.stderr)
+        self.assertIn("Check the network", done.stderr)
 
     def test_without_a_network_for_the_packages(self):
         self.be_debian(install="install -y", words="Unable to fetch some archives", status=100)

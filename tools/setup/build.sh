@@ -13,7 +13,7 @@ configure() {
   [ -f "$LAB_BUILD/build.ninja" ] && return 0
   step "Configuring the build" cmake --preset release -S "$LAB_ROOT" ||
     fail "CMake could not set up the build." \
-      "It names what it lacks above. ./lab doctor checks the packages." \
+      "Its error is above. ./lab doctor checks the packages." \
       "To start over: rm -rf build/release"
 }
 
@@ -39,5 +39,5 @@ build() { # build TARGET...
   configure
   nothing_to_build "$@" && return 0
   step "Building ${*##*/}" run_ninja "$@" ||
-    fail "the build failed." "The compiler's words are above, all of them in .lab/log/setup.log."
+    fail "the build failed." "The compiler's errors are above. Full log: .lab/log/setup.log"
 }

@@ -21,18 +21,18 @@ engine_answers() {
 # Adds to $mend what would bring an engine.
 mend_engine() {
   if engine_answers; then
-    mend+=("Or go through a container: ./lab --container ...")
+    mend+=("Or use a container: ./lab --container ...")
   elif [ -z "$engine_words" ]; then
     mend+=("Or install Docker, and ./lab works in a container:"
       "  https://docs.docker.com/engine/install/")
   else
     case $engine_words in
       *'permission denied'*)
-        mend+=("Or be let in by the Docker engine that is here: run this, log out and in again:"
+        mend+=("Or get access to the local Docker engine: run this, then log out and in again:"
           "  sudo usermod -aG docker $(id -un)")
         ;;
       *)
-        mend+=("Or start the Docker engine that belongs to the docker here. Asked, it said:"
+        mend+=("Or start the Docker engine. docker reported:"
           "  $(printf '%s\n' "$engine_words" | tail -n 1)")
         ;;
     esac
@@ -87,12 +87,12 @@ ensure_image() { # ensure_image SET...
   [ "$image_made_of" = "$made_of" ] && [ -z "$lacks" ] && return 0
   say "The packages go into a Docker image, $image: 1 GB on disk, more for some of the tests."
   say "  ($because)"
-  ask "Build it?" || fail "nothing was installed." "Run the command again when it suits you."
+  ask "Build it?" || fail "nothing was installed." "Run the command again when you are ready."
   # shellcheck disable=SC2086  # lists of names
   step "Building the image $image" build_image $image_sets $lacks ||
     fail "the image could not be built." \
-      "If the network was away: run the command again when it is there." \
-      "To see everything that was said: $LAB_HOME/log/setup.log"
+      "If the network was down, run the command again." \
+      "Full log: $LAB_HOME/log/setup.log"
 }
 
 # ---- The container ------------------------------------------------------------------------------
@@ -178,8 +178,8 @@ ensure_container() { # ensure_container PORT...
     # shellcheck disable=SC2015  # both say yes or no
     has_image && has_ports "$@" && return 0
     ! container_is_used ||
-      fail "the container runs, with other packages or ports than this command needs." \
-        "Let end what runs in it, or end it with ./lab down; then run the command again."
+      fail "the running container lacks packages or ports that this command needs." \
+        "Wait for its commands to finish, or stop it with ./lab down, then try again."
   fi
   start_container "$@"
 }
@@ -207,7 +207,7 @@ see_from_inside() { # see_from_inside ARGUMENT
   case $place in
     "$LAB_ROOT"/*) seen=$flag$seen_at${place#"$LAB_ROOT"} ;;
     *)
-      fail "the container cannot see $path, which lies outside of this folder." \
+      fail "the container cannot see $path, which is outside this folder." \
         "Copy it into $LAB_ROOT/my, which Git leaves alone."
       ;;
   esac

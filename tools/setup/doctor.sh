@@ -104,7 +104,7 @@ doctor() {
   trouble=
   doctor_system
   choose_way up
-  printf '\nThe way of ./lab up\n'
+  printf '\nWhere ./lab up runs\n'
   case $way in
     native) told found "on this machine" "$because" ;;
     container) told found "through a container" "$because" ;;

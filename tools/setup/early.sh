@@ -71,7 +71,7 @@ serve_book_early() {
     if ! kill -0 "$early_book" 2>/dev/null || [ "$tries" -gt 150 ]; then
       say "The book could not be served; the end of its log:"
       tail -n 8 "$log" | sed 's/^/    | /' >&2
-      fail "mdbook does not serve the book at port $book_port." "Everything it said: $log"
+      fail "mdbook does not serve the book at port $book_port." "Full log: $log"
     fi
     sleep 0.2
   done

@@ -103,6 +103,6 @@ ROWS
   # shellcheck disable=SC2086  # a list of names
   step "Installing $count packages for: $*" apt_install $packages ||
     fail "the packages could not be installed." \
-      "If the network was away: run the command again when it is there, nothing is done twice." \
-      "To see everything apt said: $LAB_HOME/log/setup.log"
+      "If the network was down, run the command again; it continues where it stopped." \
+      "Full log: $LAB_HOME/log/setup.log"
 }

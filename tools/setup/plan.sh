@@ -46,7 +46,7 @@ find_root() { # find_root ROWS: named in the error when there is no way
     if at_terminal; then sudo -v && return 0; else sudo -n true 2>/dev/null && return 0; fi
   fi
   mend_packages "$1"
-  fail "installing packages needs root, and neither root nor sudo is at hand." "${mend[@]}"
+  fail "installing packages needs root, and you are not root and cannot use sudo." "${mend[@]}"
 }
 
 show_plan() { # show_plan ROWS PACKAGES: what, how large, and why
@@ -85,8 +85,8 @@ plan_packages() {
 $rows
 ROWS
   [ -z "$unknown" ] || fail "apt knows no package for:$unknown" \
-    "Either the package lists could not be fetched (is the network there? see the lines above)" \
-    "or this release is older than Debian 12. With the network there, run the command again."
+    "Either the package lists could not be fetched (see the lines above)" \
+    "or this release is older than Debian 12. Check the network, then run the command again."
   show_plan "$rows" "$packages"
   case " $* " in *" book "*) say "$downloads" ;; esac
   case " $* " in *" api "*) say "$downloads_of_tests" ;; esac
@@ -95,5 +95,5 @@ ROWS
     *etcd-server*) say "$service_of_etcd" ;;
     *nginx*) say "$service_of_nginx" ;;
   esac
-  ask "Install them?" || fail "nothing was installed." "Run the command again when it suits you."
+  ask "Install them?" || fail "nothing was installed." "Run the command again when you are ready."
 }

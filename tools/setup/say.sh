@@ -58,7 +58,7 @@ step() {
   stop_ticker
   { printf '== %s: %s\n' "$text" "$*"; cat "$log"; } >>"$LAB_HOME/log/setup.log"
   if [ "$status" -ne 0 ]; then
-    say "  $text: failed after $((SECONDS - start)) s. The end of what it said:"
+    say "  $text: failed after $((SECONDS - start)) s. Its last output:"
     tail -n 15 "$log" | sed 's/^/    | /' >&2
   else
     say "  $text: $((SECONDS - start)) s"
@@ -88,7 +88,7 @@ lock_checkout() { # lock_checkout TARGET...: what is to be built
         [ -n "$told" ] || say "This is being built in the background already. Waiting for it."
         ;;
       [0-9]*' gives-way '*)
-        [ -n "$told" ] || say "Taking over from the build in the background; it goes on afterwards."
+        [ -n "$told" ] || say "Taking over from the build in the background, which resumes afterwards."
         kill -TERM -- "-${holder%% *}" 2>/dev/null
         ;;
       *)

@@ -20,10 +20,12 @@ sets_of_part() { # sets_of_part PART of ./lab test
 
 # Whether a core in TypeScript is to run, a reader's own or one named by its file.
 runs_typescript() { # runs_typescript ARGUMENTS...
-  local word
+  local word file
   case " $* " in *.ts[\'\"\ ]*) return 0 ;; esac
   for word in "$@"; do
-    [ ! -f "${LAB_MINE:-$LAB_ROOT/my}/${word#--mine=}/queue.ts" ] || return 0
+    for file in "${LAB_MINE:-$LAB_ROOT/my}/${word#--mine=}"/*.ts; do
+      [ ! -f "$file" ] || return 0
+    done
   done
   return 1
 }
@@ -35,7 +37,9 @@ sets_of() {
   case " $* " in *' --mine '* | *' --mine='*) echo exercise ;; esac
   case "$command ${1:-}" in
     # The book's Node runs it.
-    "sim "* | "replay "* | "up "* | "exercise check") ! runs_typescript "$@" || echo book ;;
+    "sim "* | "replay "* | "up "* | "torture "* | "exercise check")
+      ! runs_typescript "$@" || echo book
+      ;;
   esac
   case $command in
     up) if wants_book up "$@"; then echo book build exercise; else echo build exercise; fi ;;

@@ -80,11 +80,11 @@ ensure_python_tools() {
   rm -rf "$LAB_HOME/node"
   step "Making .lab/python" make_environment "$LAB_HOME/python" ||
     fail "the Python environment could not be made." \
-      "Is the package python3-venv whole? ./lab doctor tells."
+      "Run ./lab doctor to check that python3-venv is installed."
   step "Fetching mdBook and Node" fetch_wheels python requirements.txt ||
     fail "mdBook and Node could not be fetched." \
       "They come from PyPI once; the network is needed for it." \
-      "With the network there, run the command again."
+      "Check the network, then run the command again."
   step "Trying Node" link_node ||
     fail "Node does not run on this machine." "See $LAB_HOME/log/setup.log."
   set_stamp python "$key"
@@ -104,11 +104,11 @@ ensure_test_tools() {
   key=$(key_of_wheels requirements-tests.txt)
   step "Making .lab/tests" make_environment "$LAB_HOME/tests" ||
     fail "the Python environment of the tests could not be made." \
-      "Is the package python3-venv whole? ./lab doctor tells."
+      "Run ./lab doctor to check that python3-venv is installed."
   step "Fetching schemathesis and mypy" fetch_wheels tests requirements-tests.txt ||
     fail "schemathesis and mypy could not be fetched." \
       "They come from PyPI once; the network is needed for it." \
-      "With the network there, run the command again."
+      "Check the network, then run the command again."
   set_stamp tests "$key"
 }
 
@@ -133,7 +133,7 @@ ensure_npm() { # ensure_npm readers|tests
   step "Fetching Mermaid from npm" npm_ci ${omit[@]+"${omit[@]}"} ||
     fail "the npm packages could not be fetched." \
       "They come from npm once; the network is needed for it." \
-      "With the network there, run the command again."
+      "Check the network, then run the command again."
   set_stamp npm "$key $1"
 }
 

@@ -32,7 +32,7 @@ fits_here() { # fits_here COMMAND ARGUMENTS...
   because="this is Debian, and packages may be installed"
   is_debian && may_install && return 0
   because="this is not Debian"
-  ! is_debian || because="packages may not be installed here: neither root nor sudo is at hand"
+  ! is_debian || because="packages cannot be installed without root or sudo"
   return 1
 }
 
@@ -70,7 +70,7 @@ book_alone() { # book_alone COMMAND ARGUMENTS...
   case " $* " in
     *' -d '* | *' --detach '*)
       fail "the book alone cannot be left in the background." \
-        "Leave -d away, or end the line with &."
+        "Omit -d, or end the line with &."
       ;;
   esac
   say "Only the book works here: $because."

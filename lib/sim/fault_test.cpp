@@ -14,6 +14,19 @@ void expect_good(const ToyRun& run, std::string_view fired) {
   EXPECT_EQ(run.all_fired(), fired);
 }
 
+TEST(FaultTest, ARestoredDiskForgetsWhatHappenedAfterItsBackup) {
+  const ToyRun run = run_toy(toy_plan({{milliseconds(100), Backup{n3}},
+                                       {milliseconds(200), Crash{n3, false, false, {}}},
+                                       {milliseconds(300), Restore{n3, {}}}}));
+  EXPECT_EQ(run.lines("node 3", "starts", "incarnation 2").size(), 2U);
+}
+
+TEST(FaultTest, ADelayedDuplicateArrivesLongAfterItsSenderHasStopped) {
+  const ToyRun run = run_toy(toy_plan({{seconds(1), Duplicate{1'000'000, seconds(1), seconds(3)}},
+                                       {seconds(2), Crash{n3, false, false, seconds(3)}}}));
+  EXPECT_GT(run.count("node 1", "takes", "receive{from=3", seconds(3), seconds(5)), 0U);
+}
+
 TEST(FaultTest, NamesAreReadBack) {
   for (std::size_t i = 0; i < fault_count; ++i) {
     const auto fault = static_cast<Fault>(i);

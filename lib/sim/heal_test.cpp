@@ -68,6 +68,13 @@ TEST(HealTest, NobodyReachesTheRest) {
   EXPECT_TRUE(run.tells("client 3", "connects", "to node 1"));
 }
 
+TEST(HealTest, TheRestKeepsSendingIfThePlanSaysSo) {
+  const ToyRun run = run_toy(with_heal({{seconds(4), Pause{n3, false, milliseconds(1'001)}}},
+                                       Heal{{n1, n2}, false, true}));
+  EXPECT_GT(run.count("node 1", "takes", "receive{from=3", heal, forever), 0U);
+  EXPECT_EQ(run.count("node 3", "takes", "receive", heal + milliseconds(4), forever), 0U);
+}
+
 TEST(HealTest, TheRestStaysDownIfThePlanSaysSo) {
   for (const core::Duration crash : {seconds(2), seconds(4)}) {  // is up, or down until 6 s
     const ToyRun run =

@@ -82,6 +82,7 @@ struct Machine {
   core::WriteSeq next_write[2];  // of each lane, as the contract wants them numbered
 
   Disk disk;
+  std::optional<SimFileSystem> backup;
   DiskUse use;
   std::uint64_t slow_factor = 1;
   core::Instant slow_until;

@@ -78,12 +78,16 @@ void Network::add(const ClientPartition& partition, core::Instant until) {
   walls_.push_back({until, partition});
 }
 
-void Network::isolate(core::NodeId node) { isolated_.push_back(node); }
+void Network::isolate(core::NodeId node, bool can_send) {
+  isolated_.push_back(node);
+  if (!can_send) muted_.push_back(node);
+}
 
 void Network::clear() {
   weather_.clear();
   walls_.clear();
   isolated_.clear();
+  muted_.clear();
 }
 
 core::Duration Network::delay(core::Prng& prng, core::Duration least, core::Duration most) const {
@@ -107,7 +111,8 @@ Fate Network::send(core::Instant now, core::NodeId from, core::NodeId to, core::
     if (const auto* loss = std::get_if<Loss>(&weather.kind)) {
       fate.lost = fate.lost || dice < loss->ppm;
     } else if (const auto* duplicate = std::get_if<Duplicate>(&weather.kind)) {
-      if (dice < duplicate->ppm) fate.repeat = delay(own, peer_min_, 10 * peer_max_);
+      const core::Duration most = std::max(peer_min_, duplicate->delay.value_or(10 * peer_max_));
+      if (dice < duplicate->ppm) fate.repeat = delay(own, peer_min_, most);
     } else if (const auto* reorder = std::get_if<Reorder>(&weather.kind)) {
       if (dice < reorder->ppm) fate.delay += delay(own, core::Duration(0), reorder->delay);
     }
@@ -123,7 +128,7 @@ bool Network::overtaken(core::NodeId from, core::NodeId to, core::Lane lane, std
 }
 
 std::optional<Fault> Network::blocked(core::Instant now, core::NodeId from, core::NodeId to) const {
-  if (holds(isolated_, from) || holds(isolated_, to)) return Fault::partition;
+  if (holds(muted_, from) || holds(isolated_, to)) return Fault::partition;
   for (const Wall& wall : walls_) {
     if (wall.until <= now) continue;
     if (const auto fault = std::visit(Blocks{from, to}, wall.kind)) return fault;

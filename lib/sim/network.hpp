@@ -46,8 +46,8 @@ class Network {
   void add(const Bridge& bridge, core::Instant until);
   void add(const ClientPartition& partition, core::Instant until);
 
-  /// Ends every fault but this: `node` reaches no one any more, and no one reaches it.
-  void isolate(core::NodeId node);
+  /// From now on nothing reaches `node`, and its own messages arrive only if `can_send`.
+  void isolate(core::NodeId node, bool can_send = false);
 
   /// Ends every fault.
   void clear();
@@ -96,6 +96,7 @@ class Network {
   std::vector<Weather> weather_;
   std::vector<Wall> walls_;
   std::vector<core::NodeId> isolated_;
+  std::vector<core::NodeId> muted_;  // isolated nodes that cannot send either
   std::map<LinkName, Link> links_;
   std::map<ClientId, std::uint64_t> client_draws_;
 };

@@ -30,7 +30,8 @@ Checked check_common(const A& action) {
     if (!is_length(action.down)) return "down= is from 0s to an hour";
   }
   if constexpr (requires { action.delay; }) {
-    if (!is_length(action.delay)) return "delay= is from 0s to an hour";
+    const std::optional<core::Duration> delay = action.delay;
+    if (delay && !is_length(*delay)) return "delay= is from 0s to an hour";
   }
   if constexpr (requires {
                   { action.ppm } -> std::same_as<const std::uint32_t&>;

@@ -17,6 +17,7 @@
 
 #include <cstdint>
 #include <expected>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <variant>
@@ -106,6 +107,7 @@ struct Loss {
 struct Duplicate {
   std::uint32_t ppm = 0;
   core::Duration lasts{};
+  std::optional<core::Duration> delay = {};  // of the copy, at most; by default ten network delays
 };
 struct Reorder {
   std::uint32_t ppm = 0;
@@ -130,6 +132,13 @@ struct LostDisk {
   core::NodeId node;
   core::Duration down{};
 };
+struct Backup {  // an atomic copy of what is durable on the node's disk
+  core::NodeId node;
+};
+struct Restore {  // the node restarts from its last backup, if it has one
+  core::NodeId node;
+  core::Duration down{};
+};
 struct Move {
   core::Duration down{};
 };
@@ -145,12 +154,13 @@ struct HalfDone {
 struct Heal {
   std::vector<core::NodeId> nodes;
   bool rest_down = false;
+  std::optional<bool> rest_sends = {};  // the other nodes can send, but never receive
 };
 
-using Action =
-    std::variant<Ask, Crash, Pause, ClockRate, ClockJump, BitFlip, SyncError, DiskFull, SlowDisk,
-                 Cut, ClientPartition, ClientCrash, ClientPause, Loss, Duplicate, Reorder,
-                 Partition, OneWay, Bridge, LostDisk, Move, OtherList, HalfDone, Heal>;
+using Action = std::variant<Ask, Crash, Pause, ClockRate, ClockJump, BitFlip, SyncError, DiskFull,
+                            SlowDisk, Cut, ClientPartition, ClientCrash, ClientPause, Loss,
+                            Duplicate, Reorder, Partition, OneWay, Bridge, LostDisk, Backup,
+                            Restore, Move, OtherList, HalfDone, Heal>;
 
 struct Line {
   core::Instant at;          // true time from the start of the run
@@ -247,7 +257,8 @@ constexpr auto describe(wire::Type<Loss>) {
 }
 constexpr auto describe(wire::Type<Duplicate>) {
   return wire::record<15>("duplicate", wire::field<1>("ppm", &Duplicate::ppm),
-                          wire::field<2>("for", &Duplicate::lasts));
+                          wire::field<2>("for", &Duplicate::lasts),
+                          wire::field<3>("delay", &Duplicate::delay));
 }
 constexpr auto describe(wire::Type<Reorder>) {
   return wire::record<16>("reorder", wire::field<1>("ppm", &Reorder::ppm),
@@ -272,6 +283,13 @@ constexpr auto describe(wire::Type<LostDisk>) {
   return wire::record<21>("lost-disk", wire::field<1>("node", &LostDisk::node),
                           wire::field<2>("down", &LostDisk::down));
 }
+constexpr auto describe(wire::Type<Backup>) {
+  return wire::record<40>("backup", wire::field<1>("node", &Backup::node));
+}
+constexpr auto describe(wire::Type<Restore>) {
+  return wire::record<41>("restore", wire::field<1>("node", &Restore::node),
+                          wire::field<2>("down", &Restore::down));
+}
 constexpr auto describe(wire::Type<Move>) {
   return wire::record<22>("move", wire::field<1>("down", &Move::down));
 }
@@ -286,7 +304,8 @@ constexpr auto describe(wire::Type<HalfDone>) {
 }
 constexpr auto describe(wire::Type<Heal>) {
   return wire::record<20>("heal", wire::field<1>("nodes", &Heal::nodes),
-                          wire::field<2>("rest_down", &Heal::rest_down));
+                          wire::field<2>("rest_down", &Heal::rest_down),
+                          wire::field<3>("rest_sends", &Heal::rest_sends));
 }
 
 }  // namespace sim

@@ -32,16 +32,18 @@ std::vector<Action> every_action() {
           ClientCrash{client, time},
           ClientPause{client, time},
           Loss{11, time},
-          Duplicate{12, time},
+          Duplicate{12, time, milliseconds(3)},
           Reorder{13, milliseconds(2), time},
           Partition{two, time},
           OneWay{node, true, time},
           Bridge{two, node, time},
           LostDisk{node, time},
+          Backup{node},
+          Restore{node, time},
           Move{time},
           OtherList{node, time},
           HalfDone{node, 5, time},
-          Heal{two, true}};
+          Heal{two, true, false}};
 }
 
 Plan plan_of(std::vector<Action> actions) {

@@ -74,6 +74,8 @@ struct Wording {
   static Words of(const LostDisk& a) {
     return name(a.node) + " lost its disk and was down" + lasting(a.down);
   }
+  static Words of(const Backup& a) { return name(a.node) + "'s disk was backed up"; }
+  static Words of(const Restore& a) { return name(a.node) + " was restored from its backup"; }
   static Words of(const Move&) { return "all nodes restarted at new addresses"; }
   static Words of(const OtherList& a) {
     return name(a.node) + " ran with a wrong list of peers" + lasting(a.lasts);
@@ -82,7 +84,8 @@ struct Wording {
     return name(a.node) + " lost power just after it next renamed or removed a file";
   }
   static Words of(const Heal& a) {
-    return "faults ended; clients sent new requests and could reach " + node_list(a.nodes);
+    return "faults ended; clients sent new requests and could reach " + node_list(a.nodes) +
+           (a.rest_sends.value_or(false) ? "; the rest only sent" : "");
   }
 };
 

@@ -30,6 +30,8 @@ class Weather {
     draw_heal();
     draw_mistakes();
     draw_half_done();
+    if (facts_.cluster.late_messages) draw_late_messages();
+    if (facts_.cluster.restored_disk) draw_restore();
     return heal_;
   }
 
@@ -291,6 +293,22 @@ class Weather {
     }
   }
 
+  void draw_late_messages() {
+    const Duration lasts = heal_.time_since_epoch();
+    const Duration delay = ms(prng_.between(500, 5'000));
+    const std::uint32_t ppm = core::draw(prng_, 5'000, 100'000);
+    if (possible_.has(Fault::duplicate)) add({}, Duplicate{ppm, lasts, delay});
+    if (possible_.has(Fault::reorder)) add({}, Reorder{ppm / 4, delay, lasts});
+  }
+
+  void draw_restore() {
+    const NodeId node = any_node();
+    const Instant at(ms(prng_.between(3'000, 6'000)));
+    const Duration age = ms(prng_.between(100, 3'000));
+    add(at, Backup{node});
+    add(at + age, Restore{node, stretch(ms(1), ms(1'000))});
+  }
+
   void draw_heal() {
     std::vector<NodeId> nodes;
     const std::uint32_t majority = facts_.cluster.nodes / 2 + 1;  // each is as likely
@@ -301,7 +319,8 @@ class Weather {
       nodes.push_back(NodeId{node});
       --wanted;
     }
-    add(heal_, Heal{nodes, prng_.below(2) == 0});
+    const bool rest_down = prng_.below(2) == 0;
+    add(heal_, facts_.cluster.lasting_one_way ? Heal{nodes, false, true} : Heal{nodes, rest_down});
   }
 
   core::Prng prng_;

@@ -66,6 +66,12 @@ struct Cluster {
                                  // that keeps no order; 0: neither
   /// The first so many talk to other nodes alone.
   std::uint32_t closed_nodes = 0;
+  /// Some peer messages are delayed or duplicated by seconds, across elections and restarts.
+  bool late_messages = false;
+  /// After the heal, the nodes outside the healed majority can send but not receive.
+  bool lasting_one_way = false;
+  /// One node is restored from a backup, and so forgets writes that it has acknowledged.
+  bool restored_disk = false;
 };
 
 /// What is wrong with a cluster; empty when nothing is.

@@ -235,6 +235,8 @@ class World {
   void act(const OneWay& fault, const Line& line) { network_.add(fault, line.at + fault.lasts); }
   void act(const Bridge& fault, const Line& line) { network_.add(fault, line.at + fault.lasts); }
   void act(const LostDisk& mistake, const Line& line);
+  void act(const Backup& backup, const Line& line);
+  void act(const Restore& restore, const Line& line);
   void act(const Move& mistake, const Line& line);
   void act(const OtherList& mistake, const Line& line);
   void act(const HalfDone& fault, const Line& line);

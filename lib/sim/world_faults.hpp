@@ -173,6 +173,24 @@ void World<S>::act(const LostDisk& mistake, const Line& line) {
 }
 
 template <System S>
+void World<S>::act(const Backup& backup, const Line&) {
+  Machine& machine = node(backup.node).machine;
+  SimFileSystem& copy = machine.backup.emplace(machine.disk.files);
+  copy.lose_all();
+  copy.mend();
+  copy.release();
+}
+
+template <System S>
+void World<S>::act(const Restore& restore, const Line&) {
+  Machine& machine = node(restore.node).machine;
+  if (machine.power == Power::refused || !machine.backup) return;
+  SimFileSystem files = *machine.backup;
+  start_anew(restore.node, restore.down, "to be restored from a backup");
+  machine.disk.files = std::move(files);
+}
+
+template <System S>
 void World<S>::act(const Move& mistake, const Line&) {
   ++moves_;
   count(Fault::move);
@@ -244,7 +262,7 @@ void World<S>::act(const Heal& planned, const Line& line) {
       mend(id);
       continue;
     }
-    network_.isolate(id);
+    network_.isolate(id, heal.rest_sends.value_or(false));
     for (const auto& [session, link] : links_) {
       if (link.node == id) after(network_.client_delay(link.client), ClientNotices{session});
     }

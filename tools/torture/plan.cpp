@@ -33,6 +33,8 @@ struct Impossible {
   Why operator()(const sim::Duplicate&) const { return messages(); }
   Why operator()(const sim::Reorder&) const { return messages(); }
   Why operator()(const sim::LostDisk&) const { return mistakes(); }
+  Why operator()(const sim::Backup&) const { return mistakes(); }
+  Why operator()(const sim::Restore&) const { return mistakes(); }
   Why operator()(const sim::Move&) const { return mistakes(); }
   Why operator()(const sim::OtherList&) const { return mistakes(); }
   Why operator()(const sim::OneWay&) const { return "a node blocks a link in both directions"; }

@@ -20,13 +20,13 @@ std::optional<std::string> take_number(std::string_view name, std::string_view t
   const char* end = text.data() + text.size();
   const auto [stop, error] = std::from_chars(text.data(), end, number);
   if (error == std::errc() && stop == end && number >= 1 && number <= most) return {};
-  return std::string(name) + " wants a number from 1 to " + std::to_string(most);
+  return std::string(name) + " needs a number from 1 to " + std::to_string(most);
 }
 
 std::optional<std::string> take(std::string_view name, std::string_view value,
                                 std::uint32_t promises, Asked& asked) {
   if (name == "--core") {
-    if (value.empty()) return "--core wants a command, such as 'python3 queue.py'";
+    if (value.empty()) return "--core needs a command, such as 'python3 queue.py'";
     asked.core = value;
     return {};
   }
@@ -44,7 +44,7 @@ std::optional<std::string> read(int argc, char** argv, std::uint32_t promises, A
       asked.words.push_back(argv[i]);
       continue;
     }
-    if (i + 1 == argc) return std::string(name) + " wants a value";
+    if (i + 1 == argc) return std::string(name) + " needs a value";
     const std::string_view value = argv[++i];
     if (auto wrong = take(name, value, promises, asked)) return wrong;
     const std::string word = name == "--core" ? in_quotes(value) : std::string(value);

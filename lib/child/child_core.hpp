@@ -79,7 +79,7 @@ class ChildCore final : public core::AnyCore<typename L::Protocol, typename L::V
  private:
   typename L::Answer read(const std::string& line, const std::string& text) const {
     auto answer = wire::from_json<typename L::Answer>(text, {.max_bytes = max_line_bytes});
-    if (!answer) process_.give_up("answers what is no answer: " + answer.error().what, line, text);
+    if (!answer) process_.give_up("sent an invalid response: " + answer.error().what, line, text);
     const std::string objection = L::objection(answer->ready);
     if (!objection.empty()) process_.give_up(objection, line, text);
     return std::move(*answer);

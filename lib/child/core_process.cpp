@@ -56,9 +56,9 @@ std::string CoreProcess::ask(const std::string& line) {
 
 void CoreProcess::give_up(const std::string& why, const std::string& line,
                           const std::string& answer) const {
-  std::fprintf(stderr, "error: the core `%s` %s\n  it was told: %s\n",
-               processes_->command().c_str(), why.c_str(), beginning_of(line).c_str());
-  if (!answer.empty()) std::fprintf(stderr, "  it answered: %s\n", beginning_of(answer).c_str());
+  std::fprintf(stderr, "error: the core `%s` %s\n  input: %s\n", processes_->command().c_str(),
+               why.c_str(), beginning_of(line).c_str());
+  if (!answer.empty()) std::fprintf(stderr, "  output: %s\n", beginning_of(answer).c_str());
   std::fflush(nullptr);
   std::_Exit(core_failed);
 }

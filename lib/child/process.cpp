@@ -82,11 +82,11 @@ class NoPipeSignal {
 
 std::string how_it_ended(int status) {
   if (WIFSIGNALED(status)) {
-    return std::string("was ended by a signal: ") + ::strsignal(WTERMSIG(status));
+    return std::string("was killed by a signal: ") + ::strsignal(WTERMSIG(status));
   }
   const int code = WEXITSTATUS(status);
-  const std::string ended = "has ended with exit status " + std::to_string(code);
-  return code == 127 ? ended + ", as the shell says of a command that it does not find" : ended;
+  const std::string ended = "exited with status " + std::to_string(code);
+  return code == 127 ? ended + " (command not found)" : ended;
 }
 
 }  // namespace
@@ -147,7 +147,7 @@ Process::~Process() {
 
 /// It is read from also while it is written to: it may answer before it has read all.
 std::expected<std::string, std::string> Process::ask(std::string_view line) {
-  if (line.size() >= max_line_bytes) return std::unexpected("would be sent too long a line");
+  if (line.size() >= max_line_bytes) return std::unexpected("cannot be sent a line this long");
   const Clock::time_point until = Clock::now() + options_.answer_limit;
   const NoPipeSignal no_signal;
   std::string sent(line);
@@ -161,10 +161,10 @@ std::expected<std::string, std::string> Process::ask(std::string_view line) {
     if (done) done = read_some();
     if (!done) return std::unexpected(std::move(done).error());
     if (end == std::string::npos) end = received_.find('\n', searched);
-    if (received_.size() > max_line_bytes) return std::unexpected("answers too long a line");
+    if (received_.size() > max_line_bytes) return std::unexpected("sent a line that is too long");
   }
   std::string answer = std::exchange(received_, {});
-  if (end + 1 != answer.size()) return std::unexpected("answers one line with several");
+  if (end + 1 != answer.size()) return std::unexpected("sent several lines in response to one");
   answer.pop_back();
   return answer;
 }
@@ -178,7 +178,7 @@ Done Process::wait_until(Clock::time_point until, bool has_more) const {
     if (ready > 0) return {};
     if (ready < 0 && errno != EINTR) return failed("cannot be waited for");
     if (ready == 0) {
-      return std::unexpected("has not answered within " +
+      return std::unexpected("did not respond within " +
                              std::to_string(options_.answer_limit.count()) + " s");
     }
   }

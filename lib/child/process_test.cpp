@@ -55,23 +55,23 @@ TEST(Process, PassesOnLongLinesBothWays) {
 }
 
 TEST(Process, SaysHowItHasEnded) {
-  EXPECT_EQ(refusal("exit 7"), "has ended with exit status 7");
-  EXPECT_EQ(refusal("read line; echo once; exit 0"), "has ended with exit status 0");
-  EXPECT_EQ(refusal("kill -KILL $$"), "was ended by a signal: Killed");
-  EXPECT_TRUE(refusal("/no/such/program").contains("a command that it does not find"));
+  EXPECT_EQ(refusal("exit 7"), "exited with status 7");
+  EXPECT_EQ(refusal("read line; echo once; exit 0"), "exited with status 0");
+  EXPECT_EQ(refusal("kill -KILL $$"), "was killed by a signal: Killed");
+  EXPECT_TRUE(refusal("/no/such/program").contains("command not found"));
 }
 
 TEST(Process, SaysThatItIsSilent) {
-  EXPECT_EQ(refusal("sleep 100000", std::chrono::seconds(1)), "has not answered within 1 s");
+  EXPECT_EQ(refusal("sleep 100000", std::chrono::seconds(1)), "did not respond within 1 s");
 }
 
 TEST(Process, RefusesALineWithoutEnd) {
-  EXPECT_EQ(refusal("tr '\\0' x < /dev/zero"), "answers too long a line");
+  EXPECT_EQ(refusal("tr '\\0' x < /dev/zero"), "sent a line that is too long");
 }
 
 TEST(Process, RefusesTwoLinesForOne) {
   EXPECT_EQ(refusal("read line; printf 'one\\ntwo\\n'; sleep 100000"),
-            "answers one line with several");
+            "sent several lines in response to one");
 }
 
 TEST(Process, GoesWithAllThatItHasStarted) {

@@ -93,7 +93,7 @@ class Any {
   }
 
   Any(const typename P::Config& config, std::uint64_t seed) {
-    require(bool{maker_}, "use() says which core it is");
+    require(bool{maker_}, "use() must select a core first");
     core_ = maker_(config, seed);  // NOLINT(*-prefer-member-initializer): only after the check
   }
   Any(const Any& other) : core_(other.core_->clone()) {}

@@ -33,11 +33,11 @@ constexpr std::string_view reason(Objection objection) {
     case Objection::other_cluster:
       return "belongs to another cluster";
     case Objection::other_disk:
-      return "has another disk than the cluster knows";
+      return "has a different disk than the cluster recorded";
     case Objection::no_member:
-      return "is no member of the cluster";
+      return "is not a member of the cluster";
     case Objection::other_name:
-      return "belongs to a cluster of another name";
+      return "belongs to a cluster with a different name";
     case Objection::other_node:
       return "looks for another node at this address";
     case Objection::same_number:

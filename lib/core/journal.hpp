@@ -79,9 +79,9 @@ class Journal {
     if (persisted_ > last_write_) return "more is durable than was written";
     WriteSeq before = persisted_;
     for (const Held& held : held_) {
-      if (held.after <= persisted_) return "a word waits for a write that is durable";
-      if (held.after < before) return "words wait in another order than their writes";
-      if (held.after > last_write_) return "a word waits for a write that was not made";
+      if (held.after <= persisted_) return "an output waits for a write that is durable";
+      if (held.after < before) return "outputs wait in a different order than their writes";
+      if (held.after > last_write_) return "an output waits for a write that was not made";
       before = held.after;
     }
     return {};

@@ -83,7 +83,8 @@ struct NodeOptions {
   Listen http;
   std::vector<std::string> allowed_hosts;    // beside localhost, 127.0.0.1, [::1] and http.address
   std::vector<std::string> allowed_origins;  // of pages that others serve: "http://127.0.0.1:3000"
-  std::optional<Listen> peers;               // none: this node takes no connections from peers
+  std::string dashboard_ports = {};  // "4401-4405": pages from these ports of this host may read
+  std::optional<Listen> peers;       // none: this node takes no connections from peers
   HttpLimits http_limits;
   SocketLimits socket_limits;
   PeerLimits peer_limits;

@@ -1,6 +1,6 @@
 lab_library(sim
-  SOURCES arguments.cpp campaign.cpp disk_use.cpp explain.cpp fault.cpp file_system.cpp machine.cpp network.cpp
-    plan.cpp program.cpp sentences.cpp shrink.cpp swarm.cpp text.cpp trace_hash.cpp trace_replay.cpp
+  SOURCES arguments.cpp campaign.cpp disk_use.cpp events.cpp explain.cpp fault.cpp file_system.cpp machine.cpp
+    network.cpp plan.cpp program.cpp sentences.cpp shrink.cpp swarm.cpp text.cpp trace_hash.cpp trace_replay.cpp
     transcript.cpp world.cpp
   USES core wire disk)
 # A browser and WASI have no processes.
@@ -17,7 +17,7 @@ lab_test(sim_parts_test
     text_test.cpp
   LINKS sim wire_json)
 lab_test(sim_world_test SLOW
-  SOURCES bug_test.cpp fault_test.cpp heal_test.cpp program_test.cpp search_test.cpp swarm_test.cpp
+  SOURCES bug_test.cpp events_test.cpp fault_test.cpp heal_test.cpp program_test.cpp search_test.cpp swarm_test.cpp
     toy.cpp toy_laws.cpp toy_world.cpp trace_replay_test.cpp watcher_test.cpp world_test.cpp
   LINKS sim wire_json)
 lab_optimize_debug(sim_world_test)

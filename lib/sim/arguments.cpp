@@ -78,6 +78,10 @@ class Parser {
       arguments_.json = true;
       return true;
     }
+    if (name == "--events") {
+      arguments_.events = true;
+      return true;
+    }
     if (name == "--explain") {
       arguments_.explain = true;
       return true;
@@ -88,10 +92,11 @@ class Parser {
     }
     if (is_subject(name)) return take_subject(name);
     if (name != "--seeds" && name != "--seed" && name != "--plan" && name != "--trace" &&
-        name != "--exhaustive" && name != "--jobs" && name != "--seed-seconds" && name != "--set") {
+        name != "--exhaustive" && name != "--jobs" && name != "--seed-seconds" && name != "--set" &&
+        name != "--until") {
       return fail("unknown option " + std::string(name));
     }
-    if (at_ == words_.size()) return fail(std::string(name) + " wants a value");
+    if (at_ == words_.size()) return fail(std::string(name) + " needs a value");
     return take_value(name, words_[at_++]);
   }
 
@@ -101,7 +106,7 @@ class Parser {
 
   bool take_subject(std::string_view name) {
     const auto number = at_ < words_.size() ? number_of(words_[at_++]) : std::nullopt;
-    if (!number) return fail(std::string(name) + " wants a number");
+    if (!number) return fail(std::string(name) + " needs a number");
     return set(arguments_.about, name, *number);
   }
 
@@ -110,31 +115,35 @@ class Parser {
     if (name == "--trace") return set(arguments_.trace, name, std::string(text));
     if (name == "--seeds") {
       const auto seeds = seeds_of(text);
-      if (!seeds) return fail("--seeds wants A..B, from A to B, at most 10000000 of them");
+      if (!seeds) return fail("--seeds needs A..B, from A to B, at most 10000000 of them");
       return set(arguments_.seeds, name, *seeds);
+    }
+    if (name == "--until") {
+      const auto time = from_text<core::Instant>(text);
+      return time ? set(arguments_.until, name, *time) : fail("--until needs a time, such as 5s");
     }
     if (name == "--set") return take_setting(text);
     const auto number = number_of(text);
-    if (!number) return fail(std::string(name) + " wants a number");
+    if (!number) return fail(std::string(name) + " needs a number");
     if (name == "--seed") return set(arguments_.seed, name, *number);
     if (name == "--exhaustive") {
-      if (*number < 1 || *number > 100) return fail("--exhaustive wants a depth from 1 to 100");
+      if (*number < 1 || *number > 100) return fail("--exhaustive needs a depth from 1 to 100");
       return set(arguments_.exhaustive, name, static_cast<std::uint32_t>(*number));
     }
     if (name == "--seed-seconds") {
       if (*number < 1 || *number > 3'600)
-        return fail("--seed-seconds wants a number from 1 to 3600");
+        return fail("--seed-seconds needs a number from 1 to 3600");
       arguments_.seed_seconds = static_cast<std::uint32_t>(*number);
       return true;
     }
-    if (*number < 1 || *number > 256) return fail("--jobs wants a number from 1 to 256");
+    if (*number < 1 || *number > 256) return fail("--jobs needs a number from 1 to 256");
     arguments_.jobs = static_cast<std::uint32_t>(*number);
     return true;
   }
 
   bool take_setting(std::string_view text) {
     const std::size_t equals = text.find('=');
-    if (equals == std::string_view::npos) return fail("--set wants OPTION=VALUE");
+    if (equals == std::string_view::npos) return fail("--set needs OPTION=VALUE");
     arguments_.settings.push_back(
         {std::string(text.substr(0, equals)), std::string(text.substr(equals + 1))});
     return true;
@@ -142,7 +151,7 @@ class Parser {
 
   template <class T>
   bool set(std::optional<T>& place, std::string_view name, T value) {
-    if (place) return fail(std::string(name) + " stands twice");
+    if (place) return fail(std::string(name) + " appears twice");
     place = std::move(value);
     return true;
   }
@@ -162,6 +171,10 @@ class Parser {
     if (a.explain && (a.command != Command::replay || a.trace || a.json)) {
       return fail("--explain is for replay, of a seed or a plan, as text");
     }
+    if (a.events && (a.command != Command::replay || a.trace || a.explain || a.about)) {
+      return fail("--events is for the whole replay of a seed or a plan");
+    }
+    if (a.until && !a.events) return fail("--until is for replay --events");
     if (a.shrink && a.command != Command::plan) return fail("--shrink is for plan --seed N");
     if (!a.settings.empty() && (a.plan || a.trace)) {
       return fail("--set is for seeds and searches: a plan has its options");
@@ -171,14 +184,14 @@ class Parser {
         return true;
       case Command::sim:
         return (given == 1 && !a.seed && !a.trace) ||
-               fail("sim wants one of --seeds A..B, --plan FILE, --exhaustive DEPTH");
+               fail("sim needs one of --seeds A..B, --plan FILE, --exhaustive DEPTH");
       case Command::replay:
         return (given == 1 && !a.seeds && !a.exhaustive) ||
-               fail("replay wants one of --seed N, --plan FILE, --trace FILE");
+               fail("replay needs one of --seed N, --plan FILE, --trace FILE");
       case Command::hashes:
-        return (given == 1 && a.seeds) || fail("hashes wants --seeds A..B");
+        return (given == 1 && a.seeds) || fail("hashes needs --seeds A..B");
       case Command::plan:
-        return (given == 1 && a.seed) || fail("plan wants --seed N");
+        return (given == 1 && a.seed) || fail("plan needs --seed N");
     }
     return false;
   }
@@ -200,19 +213,20 @@ std::expected<Arguments, std::string> parse_arguments(const std::vector<std::str
 std::string usage(std::string_view program, std::string_view system, std::string_view subject) {
   std::string text = "The simulator of the system " + std::string(system) + ".\n\n";
   const std::string call = "  " + std::string(program) + " ";
-  text += call + "sim --seeds A..B [--jobs N] [--json]  run these seeds and judge them\n";
+  text += call + "sim --seeds A..B [--jobs N] [--json]  run these seeds and check them\n";
   text += call + "sim --seeds A..B --first              stop at the first broken promise\n";
   text +=
       call + "sim --seeds A..B --seed-seconds N     of processor time for each (default: 120)\n";
-  text += call + "sim --plan FILE [--json]              run one plan and judge it\n";
+  text += call + "sim --plan FILE [--json]              run one plan and check it\n";
   text += call + "sim --exhaustive DEPTH [--json]       try every order of events from the start\n";
   text += call + "replay --seed N [--json]              one run as a transcript\n";
   text += call + "replay --plan FILE [--json]\n";
+  text += call + "replay --seed N --events [--until 5s] one run as structured JSON events\n";
   text += call + "replay --seed N --explain             its first violation, shrunk, in 40 lines\n";
   if (!subject.empty()) {
     const std::string thing(subject);
     text += call + "replay --seed N --" + thing + " N" + std::string(15 - thing.size(), ' ') +
-            "what concerns one " + thing + ", as a story\n";
+            "what concerns one " + thing + ", in sentences\n";
   }
   text += call + "replay --trace FILE [--json]          what a program recorded, step by step\n";
   text += call + "plan --seed N                         the plan that a seed becomes\n";

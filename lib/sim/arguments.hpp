@@ -36,6 +36,8 @@ struct Arguments {
   Settings settings;
   bool json = false;
   bool first = false;  // stop at the first violation
+  bool events = false;
+  std::optional<core::Instant> until;  // of the events
   bool explain = false;
   bool shrink = false;
 };

@@ -49,42 +49,42 @@ TEST(ArgumentsTest, ExplainsAReplayAndShrinksAPlan) {
 }
 
 TEST(ArgumentsTest, SaysWhatIsWrongWithAValue) {
-  const std::string seeds = "--seeds wants A..B, from A to B, at most 10000000 of them";
+  const std::string seeds = "--seeds needs A..B, from A to B, at most 10000000 of them";
   for (const std::string_view text : {"", "5", "5..", "..5", "8..3", "1...3", "a..b", "-1..3",
                                       "0..10000000", "0..99999999999999999999", " 1..2"}) {
     EXPECT_EQ(refusal({"sim", "--seeds", text}), seeds) << text;
   }
   EXPECT_TRUE(parse({"sim", "--seeds", "1..10000000"}).has_value());
-  EXPECT_EQ(refusal({"replay", "--seed", "x"}), "--seed wants a number");
-  EXPECT_EQ(refusal({"replay", "--seed", "1x"}), "--seed wants a number");
-  EXPECT_EQ(refusal({"replay", "--seed", ""}), "--seed wants a number");
-  EXPECT_EQ(refusal({"replay", "--seed"}), "--seed wants a value");
-  EXPECT_EQ(refusal({"sim", "--seeds", "0..1", "--set", "nodes"}), "--set wants OPTION=VALUE");
-  EXPECT_EQ(refusal({"sim", "--exhaustive", "0"}), "--exhaustive wants a depth from 1 to 100");
-  EXPECT_EQ(refusal({"sim", "--exhaustive", "101"}), "--exhaustive wants a depth from 1 to 100");
+  EXPECT_EQ(refusal({"replay", "--seed", "x"}), "--seed needs a number");
+  EXPECT_EQ(refusal({"replay", "--seed", "1x"}), "--seed needs a number");
+  EXPECT_EQ(refusal({"replay", "--seed", ""}), "--seed needs a number");
+  EXPECT_EQ(refusal({"replay", "--seed"}), "--seed needs a value");
+  EXPECT_EQ(refusal({"sim", "--seeds", "0..1", "--set", "nodes"}), "--set needs OPTION=VALUE");
+  EXPECT_EQ(refusal({"sim", "--exhaustive", "0"}), "--exhaustive needs a depth from 1 to 100");
+  EXPECT_EQ(refusal({"sim", "--exhaustive", "101"}), "--exhaustive needs a depth from 1 to 100");
   EXPECT_EQ(refusal({"sim", "--seeds", "0..1", "--jobs", "0"}),
-            "--jobs wants a number from 1 to 256");
+            "--jobs needs a number from 1 to 256");
   EXPECT_EQ(refusal({"sim", "--seeds", "0..1", "--seed-seconds", "3601"}),
-            "--seed-seconds wants a number from 1 to 3600");
+            "--seed-seconds needs a number from 1 to 3600");
 }
 
 TEST(ArgumentsTest, SaysWhatACommandWants) {
   EXPECT_EQ(refusal({"run"}), "unknown command run");
   EXPECT_EQ(refusal({"sim", "--fast"}), "unknown option --fast");
-  const std::string sim = "sim wants one of --seeds A..B, --plan FILE, --exhaustive DEPTH";
+  const std::string sim = "sim needs one of --seeds A..B, --plan FILE, --exhaustive DEPTH";
   EXPECT_EQ(refusal({"sim"}), sim);
   EXPECT_EQ(refusal({"sim", "--seed", "1"}), sim);
   EXPECT_EQ(refusal({"sim", "--seeds", "0..1", "--plan", "f"}), sim);
-  const std::string replay = "replay wants one of --seed N, --plan FILE, --trace FILE";
+  const std::string replay = "replay needs one of --seed N, --plan FILE, --trace FILE";
   EXPECT_EQ(refusal({"replay"}), replay);
   EXPECT_EQ(refusal({"replay", "--seeds", "0..1"}), replay);
   EXPECT_EQ(refusal({"replay", "--seed", "1", "--trace", "t"}), replay);
   const std::string settings = "--set is for seeds and searches: a plan has its options";
   EXPECT_EQ(refusal({"sim", "--plan", "f", "--set", "nodes=5"}), settings);
   EXPECT_EQ(refusal({"replay", "--trace", "t", "--set", "nodes=5"}), settings);
-  EXPECT_EQ(refusal({"hashes", "--seed", "1"}), "hashes wants --seeds A..B");
-  EXPECT_EQ(refusal({"plan"}), "plan wants --seed N");
-  EXPECT_EQ(refusal({"plan", "--seed", "1", "--seed", "2"}), "--seed stands twice");
+  EXPECT_EQ(refusal({"hashes", "--seed", "1"}), "hashes needs --seeds A..B");
+  EXPECT_EQ(refusal({"plan"}), "plan needs --seed N");
+  EXPECT_EQ(refusal({"plan", "--seed", "1", "--seed", "2"}), "--seed appears twice");
   EXPECT_NE(refusal({}).find("no command"), std::string::npos);
 }
 
@@ -97,10 +97,10 @@ TEST(ArgumentsTest, OnlyAReplayAsTextTellsOfOneThing) {
   EXPECT_EQ(refused({"sim", "--seeds", "0..9", "--task", "1"}), why);
   EXPECT_EQ(refused({"replay", "--trace", "t", "--task", "1"}), why);
   EXPECT_EQ(refused({"replay", "--seed", "1", "--task", "1", "--json"}), why);
-  EXPECT_EQ(refused({"replay", "--seed", "1", "--task"}), "--task wants a number");
-  EXPECT_EQ(refused({"replay", "--seed", "1", "--task", "one"}), "--task wants a number");
+  EXPECT_EQ(refused({"replay", "--seed", "1", "--task"}), "--task needs a number");
+  EXPECT_EQ(refused({"replay", "--seed", "1", "--task", "one"}), "--task needs a number");
   EXPECT_EQ(refused({"replay", "--seed", "1", "--task", "1", "--task", "2"}),
-            "--task stands twice");
+            "--task appears twice");
   EXPECT_EQ(refusal({"replay", "--seed", "1", "--task", "1"}), "unknown option --task");
 }
 

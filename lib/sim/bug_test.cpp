@@ -62,13 +62,14 @@ TEST(BugTest, ABrokenInvariantIsFound) {
 }
 
 TEST(BugTest, BreachesOfTheContractAreFound) {
-  EXPECT_TRUE(finds(toy::Bug::answers_twice, "contract", "which was not asked or is answered"));
+  EXPECT_TRUE(
+      finds(toy::Bug::answers_twice, "contract", "which is unknown or already has a response"));
   EXPECT_TRUE(
       finds(toy::Bug::skips_a_write_number, "contract", "numbers a write 6 where 5 comes next"));
   EXPECT_TRUE(finds(toy::Bug::sends_to_itself, "contract", "which is not another node"));
   EXPECT_TRUE(finds(toy::Bug::timer_not_later, "contract", "which is not later"));
-  EXPECT_TRUE(finds(toy::Bug::client_timer_not_later, "contract",
-                    "was told of a timeout and wants the next not later than it"));
+  EXPECT_TRUE(
+      finds(toy::Bug::client_timer_not_later, "contract", "its next timeout is not in the future"));
 }
 
 TEST(BugTest, WorkWithoutEndIsFound) {
@@ -77,7 +78,7 @@ TEST(BugTest, WorkWithoutEndIsFound) {
   world->give_up_after(20'000);
   world->run();
   EXPECT_EQ(world->result().checker, "progress");
-  EXPECT_EQ(world->result().what, "more than 20000 events: something never comes to rest");
+  EXPECT_EQ(world->result().what, "more than 20000 events: the run never settles");
 }
 
 /// The host's part: whoever is connecting has nothing to give up, and connects in the end.
@@ -122,7 +123,7 @@ TEST(BugTest, AnAbortIsTheViolationOfItsSeedAlone) {
 TEST(BugTest, ASeedThatNeverEndsIsTheViolationOfItsSeedAlone) {
   const auto results = campaign({10, 15}, toy::Bug::loops, 12, 1);
   ASSERT_EQ(results.size(), 6U);
-  expect_only(results, 12, "hang", "no end after 1 s of processor time");
+  expect_only(results, 12, "hang", "still running after 1 s of processor time");
 }
 
 }  // namespace

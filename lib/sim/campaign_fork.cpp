@@ -79,7 +79,7 @@ std::optional<RunResult> unpack(std::string& buffer) {
 /// All that a worker said on stderr, up to a limit.
 std::string all_words(std::FILE* errors) {
   std::string text(16 << 10, '\0');
-  if (std::fseek(errors, 0, SEEK_SET) != 0) return "what it said cannot be read";
+  if (std::fseek(errors, 0, SEEK_SET) != 0) return "its output cannot be read";
   text.resize(std::fread(text.data(), 1, text.size(), errors));
   while (text.ends_with('\n')) text.pop_back();
   return text;
@@ -88,13 +88,13 @@ std::string all_words(std::FILE* errors) {
 /// The first line of a worker's stderr that says something.
 std::string last_words(std::FILE* errors) {
   char line[400];
-  if (std::fseek(errors, 0, SEEK_SET) != 0) return "what it said cannot be read";
+  if (std::fseek(errors, 0, SEEK_SET) != 0) return "its output cannot be read";
   while (std::fgets(line, sizeof line, errors) != nullptr) {
     std::string text(line);
     while (!text.empty() && (text.back() == '\n' || text.back() == ' ')) text.pop_back();
     if (text.find_first_not_of("= ") != text.npos) return text;
   }
-  return "it said nothing";
+  return "it printed nothing";
 }
 
 RunResult obituary(const Worker& worker, int status) {
@@ -105,7 +105,8 @@ RunResult obituary(const Worker& worker, int status) {
     result.checker = "abort";
   } else if (WIFSIGNALED(status) && WTERMSIG(status) == SIGVTALRM) {
     result.checker = "hang";
-    result.what = "no end after " + std::to_string(worker.max_seconds) + " s of processor time";
+    result.what =
+        "still running after " + std::to_string(worker.max_seconds) + " s of processor time";
   } else if (WIFEXITED(status) && WEXITSTATUS(status) == core_failed) {
     result.checker = "core";
     result.what = all_words(worker.errors);

@@ -71,7 +71,7 @@ TEST(CampaignTest, AProcessThatDiesCostsItsSeedAlone) {
   for (const RunResult& result : results) {
     const bool died = result.seed == 3 || result.seed == 4;
     EXPECT_EQ(result.checker, died ? "crash" : "") << result.seed;
-    EXPECT_EQ(result.what, died ? "it said nothing" : "");
+    EXPECT_EQ(result.what, died ? "it printed nothing" : "");
   }
 }
 

@@ -40,6 +40,14 @@ class Clock {
     wall_ += by;
   }
 
+  /// Both clocks skip ahead until the monotonic one shows at least `mono`.
+  void skip_to(core::Instant at, core::Instant mono) {
+    move_to(at);
+    if (mono <= mono_) return;
+    wall_ += mono - mono_;
+    mono_ = mono;
+  }
+
   /// A new incarnation begins at `at`, and its monotonic clock shows `mono`.
   void restart(core::Instant at, core::Instant mono) {
     move_to(at);

@@ -49,7 +49,7 @@ TEST(FaultTest, ACrashStopsANodeWhichStartsAgainLater) {
   expect_good(run, "crash ");
   EXPECT_EQ(run.fired(Fault::crash), 1U);
   EXPECT_EQ(run.result.crashes, 1U);
-  EXPECT_EQ(run.count("node 1", "stops", "a crash of the process", seconds(2), seconds(3)), 1U);
+  EXPECT_EQ(run.count("node 1", "stops", "a process crash", seconds(2), seconds(3)), 1U);
   const auto starts = run.lines("node 1", "starts", "incarnation");
   ASSERT_EQ(starts.size(), 2U);
   EXPECT_EQ(starts[1].what, "incarnation 2");
@@ -202,7 +202,7 @@ TEST(FaultTest, ThePowerFailsBetweenAnyTwoCallsToADisk) {
     const ToyRun run = run_toy(plan);
     EXPECT_EQ(run.result.checker + run.result.what, "") << calls;
     fired += run.fired(Fault::half_done);
-    const auto stops = run.lines("node 1", "stops", "a loss of power between two calls");
+    const auto stops = run.lines("node 1", "stops", "a power failure between two");
     const auto starts = run.lines("node 1", "starts", "incarnation 2");
     ASSERT_EQ(stops.size(), 1U) << calls;
     ASSERT_EQ(starts.size(), 1U) << calls;

@@ -69,8 +69,8 @@ TEST(HealTest, NobodyReachesTheRest) {
 }
 
 TEST(HealTest, TheRestKeepsSendingIfThePlanSaysSo) {
-  const ToyRun run = run_toy(with_heal({{seconds(4), Pause{n3, false, milliseconds(1'001)}}},
-                                       Heal{{n1, n2}, false, true}));
+  const ToyRun run =
+      run_toy(with_heal({{seconds(3), OneWay{n3, false, hour}}}, Heal{{n1, n2}, false, true}));
   EXPECT_GT(run.count("node 1", "takes", "receive{from=3", heal, forever), 0U);
   EXPECT_EQ(run.count("node 3", "takes", "receive", heal + milliseconds(4), forever), 0U);
 }

@@ -4,6 +4,7 @@
 
 #include "core/digest.hpp"
 #include "sim/draws.hpp"
+#include "sim/text.hpp"
 #include "wire/wire.hpp"
 
 namespace sim {
@@ -31,6 +32,11 @@ struct Blocks {
 };
 
 }  // namespace
+
+std::string print(const MessageId& id) {
+  return "message{from=" + to_text(id.from) + " to=" + to_text(id.to) +
+         " lane=" + to_text(id.lane) + " number=" + to_text(id.number) + "}";
+}
 
 bool blocks(const Partition& wall, core::NodeId from, core::NodeId to) {
   return holds(wall.left, from) != holds(wall.left, to);
@@ -78,6 +84,19 @@ void Network::add(const ClientPartition& partition, core::Instant until) {
   walls_.push_back({until, partition});
 }
 
+void Network::add(const DropMessage& drop) {
+  dropped_.insert({drop.from, drop.to, drop.lane, drop.number});
+}
+
+void Network::add(const DelayMessage& delay) {
+  delayed_[{delay.from, delay.to, delay.lane, delay.number}] += delay.by;
+}
+
+std::optional<core::Duration> Network::take_delay(const MessageId& id) {
+  const auto entry = delayed_.extract(id);
+  return entry ? std::optional(entry.mapped()) : std::nullopt;
+}
+
 void Network::isolate(core::NodeId node, bool can_send) {
   isolated_.push_back(node);
   if (!can_send) muted_.push_back(node);
@@ -86,6 +105,8 @@ void Network::isolate(core::NodeId node, bool can_send) {
 void Network::clear() {
   weather_.clear();
   walls_.clear();
+  dropped_.clear();
+  delayed_.clear();
   isolated_.clear();
   muted_.clear();
 }
@@ -153,6 +174,8 @@ std::uint64_t Network::digest(core::Instant now) const {
   for (const Weather& weather : weather_) add(weather.until, weather.stream, weather.kind);
   for (const Wall& wall : walls_) add(wall.until, 0, wall.kind);
   for (const core::NodeId node : isolated_) digest.add(node);
+  for (const MessageId& id : dropped_) digest.add(print(id));
+  for (const auto& [id, by] : delayed_) digest.add(print(id)).add(to_text(by));
   return digest.value();
 }
 

@@ -10,6 +10,8 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
+#include <string>
 #include <tuple>
 #include <variant>
 #include <vector>
@@ -19,6 +21,19 @@
 #include "sim/plan.hpp"
 
 namespace sim {
+
+/// Identifies a message between nodes, in events and in plans.
+struct MessageId {
+  core::NodeId from;
+  core::NodeId to;
+  core::Lane lane = core::Lane::control;
+  std::uint64_t number = 0;
+
+  friend auto operator<=>(const MessageId&, const MessageId&) = default;
+};
+
+/// `message{from=1 to=2 lane=control number=7}`
+std::string print(const MessageId& id);
 
 /// What becomes of one message between nodes.
 struct Fate {
@@ -45,6 +60,12 @@ class Network {
   void add(const OneWay& one_way, core::Instant until);
   void add(const Bridge& bridge, core::Instant until);
   void add(const ClientPartition& partition, core::Instant until);
+
+  void add(const DropMessage& drop);
+  void add(const DelayMessage& delay);
+  bool is_dropped(const MessageId& id) const { return dropped_.contains(id); }
+  /// The extra delay that the plan gives this message. It applies once.
+  std::optional<core::Duration> take_delay(const MessageId& id);
 
   /// From now on nothing reaches `node`, and its own messages arrive only if `can_send`.
   void isolate(core::NodeId node, bool can_send = false);
@@ -97,6 +118,8 @@ class Network {
   std::vector<Wall> walls_;
   std::vector<core::NodeId> isolated_;
   std::vector<core::NodeId> muted_;  // isolated nodes that cannot send either
+  std::set<MessageId> dropped_;
+  std::map<MessageId, core::Duration> delayed_;
   std::map<LinkName, Link> links_;
   std::map<ClientId, std::uint64_t> client_draws_;
 };

@@ -13,6 +13,7 @@ namespace {
 
 constexpr std::string_view first_line = "sim-plan 1";
 constexpr std::uint64_t max_plan_bytes = 64 << 20;
+constexpr std::size_t max_plan_lines = 100'000;
 constexpr core::Duration max_time = std::chrono::hours(1);
 constexpr std::uint32_t million = 1'000'000;
 
@@ -48,6 +49,11 @@ Checked check(const ClockRate& action) {
 
 Checked check(const ClockJump& action) {
   if (!is_length(action.by) && !is_length(-action.by)) return "by= is at most an hour";
+  return std::nullopt;
+}
+
+Checked check(const DelayMessage& action) {
+  if (!is_length(action.by)) return "by= is from 0s to an hour";
   return std::nullopt;
 }
 
@@ -101,7 +107,7 @@ std::expected<Line, std::string> parse_line(std::string_view text) {
   const std::string_view rest = in.rest();
   if (rest.starts_with("client ")) {
     const std::size_t colon = rest.find(": ");
-    if (colon == rest.npos) return std::unexpected("wanted `client N: ` and its work");
+    if (colon == rest.npos) return std::unexpected("expected `client N: ` and its work");
     TextReader number(rest.substr(7, colon - 7));
     Ask ask;
     if (!Text<ClientId>::read(number, ask.client) || !number.at_end()) {
@@ -134,7 +140,7 @@ class PlanParser {
       if (!line.empty() && !line.starts_with("//")) take(line);
     }
     if (error_.empty() && header_ < 5) fail("the plan ends before its header does");
-    if (error_.empty() && !healed()) fail("the last line of a plan is its heal");
+    if (error_.empty() && !ended()) fail("a plan must finish with `heal` or `end`");
     if (!error_.empty()) return std::unexpected(error_);
     return std::move(plan_);
   }
@@ -160,12 +166,12 @@ class PlanParser {
         if (line != first_line) fail("a plan begins with \"" + std::string(first_line) + "\"");
         return;
       case 1:
-        if (!line.starts_with("system ")) return fail("wanted `system NAME`");
+        if (!line.starts_with("system ")) return fail("expected `system NAME`");
         plan_.system = line.substr(7);
         return;
       case 2: {
         TextReader in(line.substr(std::min<std::size_t>(5, line.size())));
-        if (!line.starts_with("seed ")) return fail("wanted `seed N`");
+        if (!line.starts_with("seed ")) return fail("expected `seed N`");
         if (!in.number(UINT64_MAX, plan_.seed) || !in.at_end()) fail(in.error());
         return;
       }
@@ -173,7 +179,7 @@ class PlanParser {
         plan_.options = line;
         return;
       default: {
-        auto conditions = from_text<Conditions>(line);
+        auto conditions = from_text<Conditions>(line, Omitted::defaulted);
         if (!conditions) return fail(conditions.error());
         plan_.conditions = *conditions;
         if (const Checked wrong = check_conditions(plan_.conditions)) fail(*wrong);
@@ -181,17 +187,21 @@ class PlanParser {
     }
   }
 
-  bool healed() const {
-    return !plan_.lines.empty() && std::holds_alternative<Heal>(plan_.lines.back().action);
+  bool ended() const {
+    if (plan_.lines.empty()) return false;
+    const Action& last = plan_.lines.back().action;
+    return std::holds_alternative<Heal>(last) || std::holds_alternative<EndRun>(last);
   }
 
   void append(Line line) {
-    if (healed()) return fail("it stands behind the heal");
+    if (plan_.lines.size() == max_plan_lines) return fail("a plan has at most 100000 lines");
+    if (ended()) return fail("no line may follow `heal` or `end`");
     if (!plan_.lines.empty() && line.at < plan_.lines.back().at) {
-      return fail("it stands behind a later one");
+      return fail("lines must be sorted by time");
     }
     if (!streams_.insert(line.stream).second) {
-      return fail("the stream #" + std::to_string(line.stream) + " is another line's");
+      return fail("the stream #" + std::to_string(line.stream) +
+                  " is already used by another line");
     }
     plan_.lines.push_back(std::move(line));
   }
@@ -205,12 +215,14 @@ class PlanParser {
 
 }  // namespace
 
+std::string print(const Action& action) { return to_text(action); }
+
 std::string print(const Line& line) {
   std::string out = to_text(line.at) + " #" + std::to_string(line.stream) + " ";
   if (const auto* ask = std::get_if<Ask>(&line.action)) {
     return out + "client " + std::to_string(ask->client.value) + ": " + ask->work;
   }
-  return out + to_text(line.action);
+  return out + print(line.action);
 }
 
 std::string print(const Plan& plan) {

@@ -26,6 +26,7 @@
 #include "core/ids.hpp"
 #include "core/time.hpp"
 #include "sim/system.hpp"
+#include "wire/contract.hpp"
 #include "wire/type.hpp"
 
 namespace sim {
@@ -151,16 +152,34 @@ struct HalfDone {
   std::uint32_t calls = 0;  // that are still made after a file was renamed or removed
   core::Duration down{};
 };
+struct DropMessage {  // takes effect when the message would arrive
+  core::NodeId from;
+  core::NodeId to;
+  core::Lane lane = core::Lane::control;
+  std::uint64_t number = 0;  // on its link, from 0
+};
+struct DelayMessage {
+  core::NodeId from;
+  core::NodeId to;
+  core::Lane lane = core::Lane::control;
+  std::uint64_t number = 0;
+  core::Duration by{};
+};
+struct FireTimer {  // the node's clocks skip ahead to its next timeout
+  core::NodeId node;
+};
+struct EndRun {};  // instead of a heal: the run stops without a liveness phase
 struct Heal {
   std::vector<core::NodeId> nodes;
   bool rest_down = false;
   std::optional<bool> rest_sends = {};  // the other nodes can send, but never receive
 };
 
-using Action = std::variant<Ask, Crash, Pause, ClockRate, ClockJump, BitFlip, SyncError, DiskFull,
-                            SlowDisk, Cut, ClientPartition, ClientCrash, ClientPause, Loss,
-                            Duplicate, Reorder, Partition, OneWay, Bridge, LostDisk, Backup,
-                            Restore, Move, OtherList, HalfDone, Heal>;
+using Action =
+    std::variant<Ask, Crash, Pause, ClockRate, ClockJump, BitFlip, SyncError, DiskFull, SlowDisk,
+                 Cut, ClientPartition, ClientCrash, ClientPause, Loss, Duplicate, Reorder,
+                 Partition, OneWay, Bridge, LostDisk, Backup, Restore, Move, OtherList, HalfDone,
+                 DropMessage, DelayMessage, FireTimer, Heal, EndRun>;
 
 struct Line {
   core::Instant at;          // true time from the start of the run
@@ -173,13 +192,16 @@ struct Plan {
   std::uint64_t seed = 0;
   std::string options;  // the text form of the system's Options
   Conditions conditions;
-  std::vector<Line> lines;  // by time; a heal is the last
+  std::vector<Line> lines;  // by time; the last is a heal or an end
 };
 
 /// The plan as text.
 std::string print(const Plan& plan);
 
-/// One line of it, without its line break.
+/// The text form of an action.
+std::string print(const Action& action);
+
+/// One line of a plan, without its line break.
 std::string print(const Line& line);
 
 /// The plan that `text` holds; the error is a sentence with the number of the line in `text`. What
@@ -302,6 +324,21 @@ constexpr auto describe(wire::Type<HalfDone>) {
                           wire::field<2>("calls", &HalfDone::calls),
                           wire::field<3>("down", &HalfDone::down));
 }
+constexpr auto describe(wire::Type<DropMessage>) {
+  using D = DropMessage;
+  return wire::record<25>("drop", wire::field<1>("from", &D::from), wire::field<2>("to", &D::to),
+                          wire::field<3>("lane", &D::lane), wire::field<4>("number", &D::number));
+}
+constexpr auto describe(wire::Type<DelayMessage>) {
+  using D = DelayMessage;
+  return wire::record<26>("delay", wire::field<1>("from", &D::from), wire::field<2>("to", &D::to),
+                          wire::field<3>("lane", &D::lane), wire::field<4>("number", &D::number),
+                          wire::field<5>("by", &D::by));
+}
+constexpr auto describe(wire::Type<FireTimer>) {
+  return wire::record<27>("timeout", wire::field<1>("node", &FireTimer::node));
+}
+constexpr auto describe(wire::Type<EndRun>) { return wire::record<28>("end"); }
 constexpr auto describe(wire::Type<Heal>) {
   return wire::record<20>("heal", wire::field<1>("nodes", &Heal::nodes),
                           wire::field<2>("rest_down", &Heal::rest_down),

@@ -43,6 +43,9 @@ std::vector<Action> every_action() {
           Move{time},
           OtherList{node, time},
           HalfDone{node, 5, time},
+          DropMessage{node, NodeId{1}, core::Lane::bulk, 6},
+          DelayMessage{node, NodeId{1}, core::Lane::bulk, 6, time},
+          FireTimer{node},
           Heal{two, true, false}};
 }
 
@@ -59,7 +62,7 @@ Plan plan_of(std::vector<Action> actions) {
 
 TEST(PlanTest, EveryActionIsPrintedAndReadBack) {
   const std::vector<Action> actions = every_action();
-  ASSERT_EQ(actions.size(), std::variant_size_v<Action>);
+  ASSERT_EQ(actions.size(), std::variant_size_v<Action> - 1);  // `end` cannot follow a heal
   const Plan plan = plan_of(actions);
   const auto back = parse_plan(print(plan));
   ASSERT_TRUE(back.has_value()) << back.error();
@@ -104,6 +107,12 @@ std::string refusal(std::string_view text) {
   return plan ? "it was taken" : plan.error();
 }
 
+TEST(PlanTest, RejectsAPlanWithTooManyLines) {
+  std::string lines;
+  for (int i = 100; i < 100'100; ++i) lines += "1s #" + std::to_string(i) + " cut{client=1}\n";
+  EXPECT_EQ(refusal(with(lines)), "line 100006: a plan has at most 100000 lines");
+}
+
 TEST(PlanTest, AByteOrderMarkIsSkippedAndAnotherEncodingIsNamed) {
   EXPECT_TRUE(parse_plan("\xef\xbb\xbf" + with("")).has_value());
   EXPECT_EQ(refusal("\xff\xfes"), "this is UTF-16; save the file as UTF-8");
@@ -119,14 +128,14 @@ TEST(PlanTest, CommentsEmptyLinesAndCarriageReturnsMayStandInIt) {
 TEST(PlanTest, RefusesALineThatCannotBeReadAndGivesItsNumber) {
   EXPECT_EQ(refusal(with("1s #1 cut{client=1}\n1s #2 cut{}\n")),
             "line 7: no field client in cut (column 12)");
-  EXPECT_EQ(refusal(with("// x\n\n1 #1 cut{client=1}\n")), "line 8: wanted a word (column 2)");
-  EXPECT_EQ(refusal(with("1s cut{client=1}\n")), "line 6: wanted '#' (column 4)");
+  EXPECT_EQ(refusal(with("// x\n\n1 #1 cut{client=1}\n")), "line 8: expected a word (column 2)");
+  EXPECT_EQ(refusal(with("1s cut{client=1}\n")), "line 6: expected '#' (column 4)");
   EXPECT_EQ(refusal(with("1s #1 cat{client=1}\n")), "line 6: unknown word cat (column 10)");
   EXPECT_EQ(refusal(with("1s #1 cut{client=1} now\n")),
-            "line 6: something is left over (column 21)");
-  EXPECT_EQ(refusal(with("1s #1 client 1 add\n")), "line 6: wanted `client N: ` and its work");
+            "line 6: unexpected trailing text (column 21)");
+  EXPECT_EQ(refusal(with("1s #1 client 1 add\n")), "line 6: expected `client N: ` and its work");
   EXPECT_EQ(refusal(with("1s #1 client x: add\n")),
-            "line 6: wanted a number from 0 to 4294967295 (column 1)");
+            "line 6: expected a number from 0 to 4294967295 (column 1)");
   EXPECT_EQ(refusal(with("1s #1 ask{client=1 work=\"x\"}\n")), "it was taken");
 }
 
@@ -140,7 +149,7 @@ TEST(PlanTest, RefusesWhatIsOutOfRangeAndGivesItsNumber) {
   EXPECT_EQ(refusal(with("1s #1 client-crash{client=1 down=-1s}\n")),
             "line 6: down= is from 0s to an hour");
   EXPECT_EQ(refusal(with("1s #1 reorder{ppm=1 delay=2h for=1s}\n")),
-            "line 6: wanted a unit: s, ms or us (column 29)");
+            "line 6: expected a unit: s, ms or us (column 29)");
   EXPECT_EQ(refusal(with("1s #1 reorder{ppm=1 delay=7200s for=1s}\n")),
             "line 6: delay= is from 0s to an hour");
   EXPECT_EQ(refusal(with("1s #1 loss{ppm=1000001 for=1s}\n")), "line 6: ppm= is from 0 to 1000000");
@@ -154,14 +163,14 @@ TEST(PlanTest, RefusesWhatIsOutOfRangeAndGivesItsNumber) {
 
 TEST(PlanTest, RefusesLinesThatDoNotGoTogetherAndGivesTheNumber) {
   EXPECT_EQ(refusal(with("2s #1 cut{client=1}\n1s #2 cut{client=1}\n")),
-            "line 7: it stands behind a later one");
+            "line 7: lines must be sorted by time");
   EXPECT_EQ(refusal(with("1s #1 cut{client=1}\n1s #1 cut{client=1}\n")),
-            "line 7: the stream #1 is another line's");
+            "line 7: the stream #1 is already used by another line");
   EXPECT_EQ(refusal(with("1s #1 heal{nodes=[1] rest_down=true}\n")),
-            "line 7: it stands behind the heal");
+            "line 7: no line may follow `heal` or `end`");
   EXPECT_EQ(refusal(std::string(header) + "1s #1 cut{client=1}\n"),
-            "line 6: the last line of a plan is its heal");
-  EXPECT_EQ(refusal(header), "line 5: the last line of a plan is its heal");
+            "line 6: a plan must finish with `heal` or `end`");
+  EXPECT_EQ(refusal(header), "line 5: a plan must finish with `heal` or `end`");
 }
 
 TEST(PlanTest, RefusesAHeaderThatIsWrongAndGivesItsNumber) {
@@ -171,15 +180,15 @@ TEST(PlanTest, RefusesAHeaderThatIsWrongAndGivesItsNumber) {
     return refusal(text);
   };
   EXPECT_EQ(changed("sim-plan 1", "sim-plan 2"), "line 1: a plan begins with \"sim-plan 1\"");
-  EXPECT_EQ(changed("system toy", "toy"), "line 2: wanted `system NAME`");
-  EXPECT_EQ(changed("seed 1", "sead 1"), "line 3: wanted `seed N`");
-  EXPECT_EQ(changed("seed 1", "s"), "line 3: wanted `seed N`");
-  EXPECT_EQ(changed("seed 1", "seed 1 2"), "line 3: something is left over (column 3)");
+  EXPECT_EQ(changed("system toy", "toy"), "line 2: expected `system NAME`");
+  EXPECT_EQ(changed("seed 1", "sead 1"), "line 3: expected `seed N`");
+  EXPECT_EQ(changed("seed 1", "s"), "line 3: expected `seed N`");
+  EXPECT_EQ(changed("seed 1", "seed 1 2"), "line 3: unexpected trailing text (column 3)");
   EXPECT_EQ(changed("batch_max=1", "batch_max=0"), "line 5: batch_max is from 1 to 10000");
   EXPECT_EQ(changed("peer_max=1us", "peer_max=0us"), "line 5: a min is above its max");
   EXPECT_EQ(changed("turn_max=1us", "turn_max=-1us"), "line 5: every time is from 0s to an hour");
   EXPECT_EQ(changed("conditions", "weather"),
-            "line 5: unknown word weather, wanted conditions (column 8)");
+            "line 5: unknown word weather, expected conditions (column 8)");
   EXPECT_EQ(refusal("sim-plan 1\nsystem toy\n"), "line 2: the plan ends before its header does");
   EXPECT_EQ(refusal(""), "line 0: the plan ends before its header does");
 }

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "sim/campaign.hpp"
+#include "sim/events.hpp"
 #include "sim/explain.hpp"
 #include "sim/trace_hash.hpp"
 #include "wire/to_json.hpp"
@@ -275,14 +276,17 @@ class Runner {
   int replay() const {
     const auto plan = load_plan();
     if (!plan) return refuse(plan.error());
-    Transcript transcript(arguments_.json, to_stdout());
+    const core::Instant until = arguments_.until.value_or(core::Instant::max());
+    if (arguments_.events) print_line(events_header(*plan, program_.promises));
+    Transcript transcript = arguments_.events ? Transcript::of_events(to_stdout(), until)
+                                              : Transcript(arguments_.json, to_stdout());
     const auto result = program_.run(*plan, &transcript, Hashing::with);
     if (!result) return refuse(result.error());
     return end_replay(*result);
   }
 
   int end_replay(const RunResult& result) const {
-    if (arguments_.json) {
+    if (arguments_.json || arguments_.events) {
       print_line(wire::to_json(result));
     } else {
       print_line(result.violated() ? "broken: " + result.checker + ": " + result.what
@@ -344,7 +348,7 @@ class Runner {
       print_line(wire::to_json(*result));
     } else {
       print_line(std::to_string(result->visited) + " states visited, " +
-                 std::to_string(result->merged) + " times one that was known, " +
+                 std::to_string(result->merged) + " duplicates skipped, " +
                  std::to_string(per_second(result->visited, wall_ms)) + " states/s");
       if (!result->checker.empty()) {
         print_line("broken: " + result->checker + ": " + result->what);

@@ -246,7 +246,7 @@ TEST_F(ProgramTest, ABadCommandLineOrFileEndsWithSixtyFourAndASentence) {
     EXPECT_NE(output.errors.find(why), std::string::npos) << output.errors;
   };
   refused({}, "no command");
-  refused({"sim"}, "sim wants one of");
+  refused({"sim"}, "sim needs one of");
   refused({"sim", "--plan", "/nowhere/at/all"}, "cannot open /nowhere/at/all");
   refused({"replay", "--plan", "/nowhere/at/all"}, "cannot open /nowhere/at/all");
   refused({"replay", "--trace", "/nowhere/at/all"}, "cannot open /nowhere/at/all");
@@ -262,7 +262,7 @@ TEST_F(ProgramTest, ABadCommandLineOrFileEndsWithSixtyFourAndASentence) {
   refused({"plan", "--seed", "0", "--set", "legs=5"}, no_option);
   refused({"replay", "--seed", "0", "--set", "legs=5"}, no_option);
   refused({"sim", "--exhaustive", "2", "--set", "legs=5"}, no_option);
-  refused({"sim", "--seeds", "0..5", "--set", "nodes=five"}, "nodes: wanted a number from 0 to");
+  refused({"sim", "--seeds", "0..5", "--set", "nodes=five"}, "nodes: expected a number from 0 to");
   refused({"sim", "--seeds", "0..5", "--set", "nodes=0"}, "they ask for 0 nodes");
   refused({"sim", "--seeds", "0..5", "--set", "clients=2"}, "at least 3 clients");
 }

@@ -37,7 +37,7 @@ class Promises {
   virtual void on_ready(core::NodeId, const core::Ready<P>&) = 0;
   virtual void on_heal(std::span<const core::NodeId>) {}
   virtual void on_overdue() = 0;
-  virtual void at_end() {}
+  virtual void at_end() {}  // also at an early end, in which case on_heal() was never called
   virtual bool needs_all() const { return false; }
   virtual std::optional<std::string> unserved() const = 0;
   virtual std::vector<Tally> tallies() const = 0;
@@ -109,6 +109,7 @@ class FromOutside : public Watcher<C, K> {
     promises_.at_end();
     return {};
   }
+  void at_early_end() override { promises_.at_end(); }
   bool needs_all() const override { return promises_.needs_all(); }
   std::optional<std::string> unserved() const override { return promises_.unserved(); }
   std::span<const Finding> noted() const override { return promises_.noted(); }

@@ -99,7 +99,7 @@ class Search {
     } else {
       const Fall& fall = std::get<Fall>(choice);
       world.stop_node(fall.node, {fall.power, core::Duration(0), {}},
-                      fall.power ? "a loss of power" : "a crash of the process");
+                      fall.power ? "a power failure" : "a process crash");
     }
     while (!world.over_ && take_input(world)) {
     }

@@ -41,7 +41,7 @@ TEST(SearchTest, TellsTheWayThere) {
       "node 1     takes      request",
       "node 1     writes     write",
       "node 1     replies    reply",
-      "node 1     stops      a loss of power",
+      "node 1     stops      a power failure",
       "node 1     starts     incarnation 2",
       "node 1     takes      start",
       "kept-what-it-said  broken     node 1 had confirmed number"};

@@ -83,6 +83,15 @@ struct Wording {
   static Words of(const HalfDone& a) {
     return name(a.node) + " lost power just after it next renamed or removed a file";
   }
+  static Words of(const DropMessage& a) {
+    return "a message from " + name(a.from) + " to " + name(a.to) + " was dropped";
+  }
+  static Words of(const DelayMessage& a) {
+    return "a message from " + name(a.from) + " to " + name(a.to) + " was delayed by " +
+           length(a.by);
+  }
+  static Words of(const FireTimer& a) { return name(a.node) + "'s timer fired early"; }
+  static Words of(const EndRun&) { return "the run ended"; }
   static Words of(const Heal& a) {
     return "faults ended; clients sent new requests and could reach " + node_list(a.nodes) +
            (a.rest_sends.value_or(false) ? "; the rest only sent" : "");

@@ -72,6 +72,10 @@ struct Cluster {
   bool lasting_one_way = false;
   /// One node is restored from a backup, and so forgets writes that it has acknowledged.
   bool restored_disk = false;
+  /// A node that has lost its disk needs no operator, so the heal may choose it.
+  bool empty_disks_rejoin = false;
+  /// A core also receives Closed for a session that it closed itself, as it does on lib/net.
+  bool confirms_closes = false;
 };
 
 /// What is wrong with a cluster; empty when nothing is.
@@ -178,6 +182,8 @@ class Watcher : public Observer<C, K> {
   /// What has happened in this run, the same names in every run. It judges nothing, so it need not
   /// be part of the digest.
   virtual std::vector<Tally> tallies() const { return {}; }
+  /// The plan ends without a liveness phase, so requests may be pending.
+  virtual void at_early_end() {}
   /// Once, when all fresh work has been served.
   virtual std::optional<Finding> at_end(core::Instant, Cores) { return {}; }
 };

@@ -72,12 +72,12 @@ bool TextReader::take(char wanted) {
 }
 
 bool TextReader::expect(char wanted) {
-  return take(wanted) || fail(std::string("wanted '") + wanted + "'");
+  return take(wanted) || fail(std::string("expected '") + wanted + "'");
 }
 
 bool TextReader::at_end() {
   skip_spaces();
-  return at_ == text_.size() || fail("something is left over");
+  return at_ == text_.size() || fail("unexpected trailing text");
 }
 
 bool TextReader::enter() {
@@ -89,7 +89,7 @@ bool TextReader::word(std::string_view& value) {
   const std::size_t start = at_;
   while (at_ < text_.size() && is_word(text_[at_])) ++at_;
   value = text_.substr(start, at_ - start);
-  return !value.empty() || fail("wanted a word");
+  return !value.empty() || fail("expected a word");
 }
 
 bool TextReader::number(std::int64_t low, std::int64_t high, std::int64_t& value) {
@@ -97,7 +97,7 @@ bool TextReader::number(std::int64_t low, std::int64_t high, std::int64_t& value
   const char* begin = text_.data() + at_;
   const auto [end, error] = std::from_chars(begin, text_.data() + text_.size(), value);
   if (error != std::errc() || value < low || value > high) {
-    return fail("wanted a number from " + std::to_string(low) + " to " + std::to_string(high));
+    return fail("expected a number from " + std::to_string(low) + " to " + std::to_string(high));
   }
   at_ += static_cast<std::size_t>(end - begin);
   return true;
@@ -108,7 +108,7 @@ bool TextReader::number(std::uint64_t high, std::uint64_t& value) {
   const char* begin = text_.data() + at_;
   const auto [end, error] = std::from_chars(begin, text_.data() + text_.size(), value);
   if (error != std::errc() || value > high) {
-    return fail("wanted a number from 0 to " + std::to_string(high));
+    return fail("expected a number from 0 to " + std::to_string(high));
   }
   at_ += static_cast<std::size_t>(end - begin);
   return true;
@@ -144,11 +144,11 @@ bool TextReader::duration(core::Duration& value) {
     value = core::Duration(total);
     return true;
   }
-  return fail("wanted a unit: s, ms or us");
+  return fail("expected a unit: s, ms or us");
 }
 
 bool TextReader::text(std::string& value) {
-  return quoted(value) && (wire::is_utf8(value) || fail("a text that is not UTF-8"));
+  return quoted(value) && (wire::is_utf8(value) || fail("a string that is not UTF-8"));
 }
 
 bool TextReader::quoted(std::string& value) {
@@ -171,7 +171,7 @@ bool TextReader::quoted(std::string& value) {
     }
     value += c;
   }
-  if (at_ == text_.size()) return fail("a text without its closing quote");
+  if (at_ == text_.size()) return fail("a string without its closing quote");
   ++at_;
   return true;
 }

@@ -51,11 +51,17 @@ class TextWriter {
   std::uint64_t max_string_;
 };
 
+/// Whether a record may omit fields, which then keep their default values.
+enum class Omitted : std::uint8_t { rejected, defaulted };
+
 /// Reads text from outside: nothing in it is believed. Every function that reads returns whether it
 /// could; after the first that could not, error() says why and at which column.
 class TextReader {
  public:
-  explicit TextReader(std::string_view text) : text_(text) {}
+  explicit TextReader(std::string_view text, Omitted omitted = Omitted::rejected)
+      : text_(text), omitted_(omitted) {}
+
+  Omitted omitted() const { return omitted_; }
 
   bool word(std::string_view& value);  // letters, digits, '_' and '-'
   bool number(std::int64_t low, std::int64_t high, std::int64_t& value);
@@ -79,6 +85,7 @@ class TextReader {
   static constexpr std::uint32_t max_depth = 32;
 
   std::string_view text_;
+  Omitted omitted_;
   std::size_t at_ = 0;
   std::uint32_t depth_ = 0;
   std::string error_;
@@ -215,7 +222,7 @@ struct Text<T> {
     std::string_view name;
     if (!in.word(name)) return false;
     if (name != wire::description<T>.name) {
-      return in.fail("unknown word " + std::string(name) + ", wanted " +
+      return in.fail("unknown word " + std::string(name) + ", expected " +
                      std::string(wire::description<T>.name));
     }
     return read_fields(in, value);
@@ -275,6 +282,7 @@ struct Text<T> {
         member.reset();
         return true;
       } else {
+        if (in.omitted() == Omitted::defaulted) return true;
         return in.fail("no field " + std::string(field.name) + " in " +
                        std::string(wire::description<T>.name));
       }
@@ -342,8 +350,9 @@ std::string to_brief_text(const T& value) {
 
 /// The value that all of `text` is the text form of; the error is a sentence with the column.
 template <class T>
-std::expected<T, std::string> from_text(std::string_view text) {
-  TextReader reader(text);
+std::expected<T, std::string> from_text(std::string_view text,
+                                        Omitted omitted = Omitted::rejected) {
+  TextReader reader(text, omitted);
   T value{};
   reader.skip_spaces();
   if (!Text<T>::read(reader, value) || !reader.at_end()) return std::unexpected(reader.error());

@@ -133,8 +133,8 @@ TEST(TextTest, TimesMayHaveAFraction) {
 }
 
 TEST(TextTest, RefusesATimeThatIsNone) {
-  EXPECT_EQ(refusal<Duration>("1"), "wanted a word (column 2)");
-  EXPECT_EQ(refusal<Duration>("1min"), "wanted a unit: s, ms or us (column 5)");
+  EXPECT_EQ(refusal<Duration>("1"), "expected a word (column 2)");
+  EXPECT_EQ(refusal<Duration>("1min"), "expected a unit: s, ms or us (column 5)");
   EXPECT_EQ(refusal<Duration>("0.5us"), "a time finer than a microsecond (column 6)");
   EXPECT_EQ(refusal<Duration>("1.0000001s"), "a time finer than a microsecond (column 11)");
   EXPECT_EQ(refusal<Duration>("-1.5s"), "a negative time with a fraction (column 6)");
@@ -145,32 +145,32 @@ TEST(TextTest, RefusesATimeThatIsNone) {
 
 TEST(TextTest, RefusesANumberOutOfRange) {
   EXPECT_EQ(from_text<std::uint8_t>("255"), 255);
-  EXPECT_EQ(refusal<std::uint8_t>("256"), "wanted a number from 0 to 255 (column 1)");
-  EXPECT_EQ(refusal<std::uint8_t>("-1"), "wanted a number from 0 to 255 (column 1)");
-  EXPECT_EQ(refusal<std::int8_t>("128"), "wanted a number from -128 to 127 (column 1)");
-  EXPECT_EQ(refusal<std::int8_t>("x"), "wanted a number from -128 to 127 (column 1)");
+  EXPECT_EQ(refusal<std::uint8_t>("256"), "expected a number from 0 to 255 (column 1)");
+  EXPECT_EQ(refusal<std::uint8_t>("-1"), "expected a number from 0 to 255 (column 1)");
+  EXPECT_EQ(refusal<std::int8_t>("128"), "expected a number from -128 to 127 (column 1)");
+  EXPECT_EQ(refusal<std::int8_t>("x"), "expected a number from -128 to 127 (column 1)");
   EXPECT_EQ(refusal<std::uint64_t>("18446744073709551616"),
-            "wanted a number from 0 to 18446744073709551615 (column 1)");
+            "expected a number from 0 to 18446744073709551615 (column 1)");
 }
 
 TEST(TextTest, RefusesATextThatIsBroken) {
-  EXPECT_EQ(refusal<std::string>("abc"), "wanted '\"' (column 1)");
-  EXPECT_EQ(refusal<std::string>("\"abc"), "a text without its closing quote (column 5)");
-  EXPECT_EQ(refusal<std::string>("\"abc\\"), "a text without its closing quote (column 6)");
+  EXPECT_EQ(refusal<std::string>("abc"), "expected '\"' (column 1)");
+  EXPECT_EQ(refusal<std::string>("\"abc"), "a string without its closing quote (column 5)");
+  EXPECT_EQ(refusal<std::string>("\"abc\\"), "a string without its closing quote (column 6)");
   EXPECT_EQ(refusal<std::string>("\"\\n\""), "an unknown escape (column 4)");
   EXPECT_EQ(refusal<std::string>("\"\\x0"), "a bad \\x escape (column 4)");
   EXPECT_EQ(refusal<std::string>("\"\\xZZ\""), "a bad \\x escape (column 4)");
-  EXPECT_EQ(refusal<std::string>("\"a\" \"b\""), "something is left over (column 5)");
+  EXPECT_EQ(refusal<std::string>("\"a\" \"b\""), "unexpected trailing text (column 5)");
 }
 
 // Writing a text that is not UTF-8 into a trace would abort.
 TEST(TextTest, RefusesATextThatIsNotUtf8ButTakesSuchBytes) {
-  EXPECT_EQ(refusal<std::string>("\"\\xff\""), "a text that is not UTF-8 (column 7)");
+  EXPECT_EQ(refusal<std::string>("\"\\xff\""), "a string that is not UTF-8 (column 7)");
   EXPECT_EQ(from_text<core::Bytes>("\"\\xff\""), core::Bytes("\xff"));
 }
 
 TEST(TextTest, RefusesARecordThatItDoesNotKnow) {
-  EXPECT_EQ(refusal<Inner>("outer{count=1}"), "unknown word outer, wanted inner (column 6)");
+  EXPECT_EQ(refusal<Inner>("outer{count=1}"), "unknown word outer, expected inner (column 6)");
   EXPECT_EQ(refusal<Inner>("inner"), "no field count in inner (column 6)");
   EXPECT_EQ(refusal<Inner>("inner{nodes=[]}"), "no field count in inner (column 13)");
   EXPECT_EQ(refusal<Inner>("inner{count=1 size=2 nodes=[]}"),
@@ -178,8 +178,8 @@ TEST(TextTest, RefusesARecordThatItDoesNotKnow) {
   EXPECT_EQ(refusal<Inner>("inner{count=1 nodes=[] nodes=[]}"),
             "unknown or misplaced field nodes in inner (column 30)");
   EXPECT_EQ(refusal<Inner>("inner{count=1 nodes=[1 2}"),
-            "wanted a number from 0 to 4294967295 (column 25)");
-  EXPECT_EQ(refusal<Inner>("inner{count=1 nodes=[]"), "wanted a word (column 23)");
+            "expected a number from 0 to 4294967295 (column 25)");
+  EXPECT_EQ(refusal<Inner>("inner{count=1 nodes=[]"), "expected a word (column 23)");
   using Either = std::variant<Inner, Empty>;
   EXPECT_EQ(refusal<Either>("neither"), "unknown word neither (column 8)");
   EXPECT_EQ(refusal<Either>("empty{x=1}"), "unknown or misplaced field x in empty (column 9)");

@@ -74,7 +74,8 @@ class TracePlayer {
     hash_.add(again);
     if (again == recorded.view()) return true;
     const auto was = wire::decode<Ready>(recorded);
-    const std::string text = was ? to_text(*was, max_string) : "what it cannot read any more";
+    const std::string text =
+        was ? to_text(*was, max_string) : "output that can no longer be decoded";
     transcript_.line(at_, name_, "wanted", text);
     result_.difference =
         "turn " + std::to_string(result_.turns) + " of the recording wanted " + text;
@@ -137,7 +138,7 @@ std::expected<TraceResult, std::string> replay_trace(std::string_view file,
   TraceRecords records(file);
   const auto record = records.next();
   if (!record) return std::unexpected(record.error());
-  if (!*record) return std::unexpected("it holds no start of a program");
+  if (!*record) return std::unexpected("it has no start record");
   const auto header = wire::decode<wire::TraceHeader>((*record)->payload);
   if (!header) return std::unexpected("the start of the recording: " + header.error().what);
   if (header->system != S::name) {

@@ -206,7 +206,7 @@ TEST(TraceReplayTest, ARecordingOfSomethingElseIsRefused) {
   EXPECT_EQ(refusal({"toy", "node", config, 1}), "it was taken");
   const auto empty = play("");
   ASSERT_FALSE(empty.has_value());
-  EXPECT_EQ(empty.error(), "it holds no start of a program");
+  EXPECT_EQ(empty.error(), "it has no start record");
 }
 
 TEST(TraceReplayTest, TwoKindsOfCoreInOneRecordingAreRefused) {

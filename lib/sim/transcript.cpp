@@ -1,7 +1,9 @@
 #include "sim/transcript.hpp"
 
 #include <algorithm>
+#include <utility>
 
+#include "sim/events.hpp"
 #include "wire/json_write.hpp"
 
 namespace sim {
@@ -24,10 +26,25 @@ std::string seconds(core::Instant at) {
   return whole + "." + fraction + "s";
 }
 
+Transcript Transcript::of_events(Sink sink, core::Instant until) {
+  Transcript transcript(true, std::move(sink));
+  transcript.events_ = true;
+  transcript.until_ = until;
+  return transcript;
+}
+
+void Transcript::line_if_changed(core::Instant at, const std::string& who, const std::string& does,
+                                 const std::string& what) {
+  if (std::exchange(last_[who][does], what) != what) line(at, who, does, what);
+}
+
 void Transcript::line(core::Instant at, std::string_view who, std::string_view does,
                       std::string_view what) {
+  if (does == "stops") last_.erase(std::string(who));
   std::string out;
-  if (json_) {
+  if (events_) {
+    out = event_line(at, who, does, what);
+  } else if (json_) {
     wire::JsonWriter json(out);
     json.begin_object();
     json.key("at_us");

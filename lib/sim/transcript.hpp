@@ -2,6 +2,7 @@
 #pragma once
 
 #include <functional>
+#include <map>
 #include <string>
 #include <string_view>
 
@@ -16,11 +17,24 @@ class Transcript {
   /// As JSON: {"at_us":"1250300","who":"node 1","does":"receives","what":"..."}
   Transcript(bool json, Sink sink) : json_(json), sink_(std::move(sink)) {}
 
+  /// Writes structured events (events.hpp), which include details that the other formats omit.
+  /// After `until`, a World reports only its findings.
+  static Transcript of_events(Sink sink, core::Instant until = core::Instant::max());
+  core::Instant until() const { return until_; }
+  bool has_events() const { return events_; }
+
+  /// Like line(), but only if `what` differs from last time or `who` has stopped since.
+  void line_if_changed(core::Instant at, const std::string& who, const std::string& does,
+                       const std::string& what);
+
   void line(core::Instant at, std::string_view who, std::string_view does, std::string_view what);
 
  private:
   bool json_;
+  bool events_ = false;
+  core::Instant until_ = core::Instant::max();
   Sink sink_;
+  std::map<std::string, std::map<std::string, std::string>> last_;  // by `who`, then `does`
 };
 
 /// As a transcript shows true time: seconds with six decimals.

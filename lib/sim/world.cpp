@@ -12,6 +12,9 @@ std::string misfit_of(const A& action, const Cluster& cluster) {
   bool nodes_fit = true;
   if constexpr (requires { action.node; }) nodes_fit = is_node(action.node, cluster);
   if constexpr (requires { action.middle; }) nodes_fit = is_node(action.middle, cluster);
+  if constexpr (requires { action.from; }) {
+    nodes_fit = is_node(action.from, cluster) && is_node(action.to, cluster);
+  }
   if constexpr (requires { action.left; }) {
     for (const core::NodeId id : action.left) nodes_fit = nodes_fit && is_node(id, cluster);
   }

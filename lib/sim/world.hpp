@@ -78,7 +78,7 @@ class World {
   void leave_hash_out() { hashed_ = false; }
 
   /// Tells each thing that happens to `transcript`, which must live as long; null for silence.
-  void tell(Transcript* transcript) { transcript_ = transcript; }
+  void tell(Transcript* transcript);
 
   /// Lets `observer`, which must live as long, see what the checker sees.
   void show_to(Observer<Core, Client>* observer) { observer_ = observer; }
@@ -140,6 +140,12 @@ class World {
   void trace_step(std::uint64_t who, const core::Now& now, const I& input, const C& core);
   template <class T>
   void say(std::string_view who, std::string_view does, const T& what);
+  bool is_recording() const { return transcript_ != nullptr && now_ <= transcript_->until(); }
+  bool has_events() const { return is_recording() && transcript_->has_events(); }
+  void report(std::string_view kind, const MessageId& message) {
+    if (has_events()) transcript_->line(now_, "network", kind, print(message));
+  }
+  void report_state(core::NodeId id);
   static std::string name_of(core::NodeId id) { return "node " + std::to_string(id.value); }
   static std::string name_of(ClientId id) { return "client " + std::to_string(id.value); }
 
@@ -240,6 +246,10 @@ class World {
   void act(const Move& mistake, const Line& line);
   void act(const OtherList& mistake, const Line& line);
   void act(const HalfDone& fault, const Line& line);
+  void act(const DropMessage& fault, const Line&) { network_.add(fault); }
+  void act(const DelayMessage& fault, const Line&) { network_.add(fault); }
+  void act(const FireTimer& fault, const Line& line);
+  void act(const EndRun& end, const Line& line);
   void act(const Heal& planned, const Line& line);
   void start_anew(core::NodeId id, core::Duration down, std::string_view why);
   std::vector<core::NodeId> healed_nodes(const Heal& heal);
@@ -311,7 +321,7 @@ std::expected<World<S>, std::string> World<S>::make(const Plan& plan) {
   if (plan.system != S::name) {
     return std::unexpected("the plan is for the system " + plan.system);
   }
-  auto options = from_text<Options>(plan.options);
+  auto options = from_text<Options>(plan.options, Omitted::defaulted);
   if (!options) return std::unexpected("options: " + options.error());
   const Cluster cluster = S::cluster(*options);
   if (std::string wrong = misfit(cluster); !wrong.empty()) {
@@ -363,6 +373,15 @@ World<S>::World(const Plan& plan, Options options, std::vector<Work> works)
 }
 
 template <System S>
+void World<S>::tell(Transcript* transcript) {
+  transcript_ = transcript;
+  if (!has_events()) return;
+  say("plan", "cluster",
+      "cluster{nodes=" + to_text(cluster_.nodes) + " clients=" + to_text(cluster_.clients) +
+          " options=" + to_text(options_) + "}");
+}
+
+template <System S>
 bool World<S>::step() {
   if (over_) return false;
   if (events_.empty()) {
@@ -380,10 +399,11 @@ void World<S>::happen(core::Instant when, Happening event) {
   ++happened_;
   if (happened_ > max_events_) {
     found({"progress",
-           "more than " + std::to_string(max_events_) + " events: something never comes to rest"});
+           "more than " + std::to_string(max_events_) + " events: the run never settles"});
     return;
   }
   std::visit([this](const auto& held) { this->on(held); }, event);
+  if (has_events()) tell_noted();
 }
 
 template <System S>
@@ -437,12 +457,11 @@ void World<S>::trace_step(std::uint64_t who, const core::Now& now, const I& inpu
 template <System S>
 template <class T>
 void World<S>::say(std::string_view who, std::string_view does, const T& what) {
-  constexpr std::uint64_t max_string = 60;
-  if (transcript_ == nullptr) return;
+  if (!is_recording()) return;
   if constexpr (std::convertible_to<T, std::string_view>) {
     transcript_->line(now_, who, does, what);
   } else {
-    transcript_->line(now_, who, does, to_text(what, max_string));
+    transcript_->line(now_, who, does, to_text(what, has_events() ? 200 : 60));
   }
 }
 

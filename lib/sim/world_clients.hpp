@@ -97,8 +97,9 @@ void World<S>::on(const WakeClient& event) {
     step_client(event.client, clocks, core::Timeout{}, ready);
     const auto next = host.core->next_timeout();
     if (next && *next <= clocks.mono) {
-      return found({"contract", name_of(event.client) +
-                                    " was told of a timeout and wants the next not later than it"});
+      return found(
+          {"contract", name_of(event.client) +
+                           " handled a timeout, but its next timeout is not in the future"});
     }
   }
   if (stepped) {
@@ -217,6 +218,10 @@ void World<S>::on(const Connect& event) {
   show(&Seen::on_connect, event.client, session);
   say(name_of(event.client), "connects",
       "to " + name_of(host.node) + " as session " + std::to_string(session.value));
+  if (has_events()) {
+    say(name_of(event.client), "connect",
+        "connection{node=" + to_text(host.node) + " session=" + to_text(session) + "}");
+  }
   feed(event.client, core::Connected{});
 }
 

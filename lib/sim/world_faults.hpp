@@ -13,7 +13,7 @@ void World<S>::on(const PlanLine& event) {
   if (const auto* ask = std::get_if<Ask>(&line.action)) {
     return on(DoWork<Work>{ask->client, 0, works_[event.index], false});
   }
-  say("plan", "says", to_text(line.action));
+  if (transcript_ != nullptr) say("plan", "says", print(line.action));
   if (!std::holds_alternative<Heal>(line.action)) show(&Seen::on_fault, line);
   std::visit([&](const auto& action) { act(action, line); }, line.action);
 }
@@ -30,7 +30,7 @@ void World<S>::act(const Crash& fault, const Line& line) {
     return;
   }
   count(Fault::crash);
-  stop_node(fault.node, downfall, fault.power ? "a loss of power" : "a crash of the process");
+  stop_node(fault.node, downfall, fault.power ? "a power failure" : "a process crash");
 }
 
 template <System S>
@@ -63,12 +63,21 @@ void World<S>::act(const ClockJump& fault, const Line&) {
 }
 
 template <System S>
+void World<S>::act(const FireTimer& fault, const Line&) {
+  const auto& core = core_of(fault.node);
+  const auto timer = core ? core->next_timeout() : std::nullopt;
+  if (!timer) return;
+  node(fault.node).machine.clock.skip_to(now_, *timer);
+  wake(fault.node, now_);
+}
+
+template <System S>
 void World<S>::act(const BitFlip& fault, const Line& line) {
   Machine& machine = node(fault.node).machine;
   if (machine.power == Power::refused || !cluster_.disk) return;
   if (machine.power == Power::on) {
     count(Fault::crash);
-    stop_node(fault.node, {true, fault.down, line.stream}, "a loss of power");
+    stop_node(fault.node, {true, fault.down, line.stream}, "a power failure");
   }
   const std::string file =
       machine.disk.files.flip_bit(draws_about(seed_, Topic::plan_line, line.stream).fork(1));
@@ -202,14 +211,14 @@ void World<S>::act(const Move& mistake, const Line&) {
 template <System S>
 void World<S>::act(const OtherList& mistake, const Line&) {
   node(mistake.node).machine.other_list = true;
-  start_anew(mistake.node, core::Duration(1'000), "to be told of other nodes");
+  start_anew(mistake.node, core::Duration(1'000), "to get a wrong list of peers");
   after(mistake.lasts, ListMended{mistake.node});
 }
 
 template <System S>
 void World<S>::on(const ListMended& event) {
   if (!std::exchange(node(event.node).machine.other_list, false)) return;
-  start_anew(event.node, core::Duration(1'000), "to be told of the right nodes");
+  start_anew(event.node, core::Duration(1'000), "to get the correct list of peers");
 }
 
 template <System S>
@@ -219,6 +228,13 @@ void World<S>::start_anew(core::NodeId id, core::Duration down, std::string_view
 
 // ---- The two phases -----------------------------------------------------------------------------
 
+template <System S>
+void World<S>::act(const EndRun&, const Line&) {
+  checker_.at_early_end();
+  tell_noted();
+  over_ = true;
+}
+
 /// The nodes that are to be whole: those of the plan, and another for each that refuses to start or
 /// has lost its disk.
 template <System S>
@@ -227,7 +243,8 @@ std::vector<core::NodeId> World<S>::healed_nodes(const Heal& heal) {
   const auto take = [&](core::NodeId id) {
     const bool known = std::ranges::find(nodes, id) != nodes.end();
     const Machine& machine = node(id).machine;
-    const bool is_whole = machine.power != Power::refused && !machine.emptied;
+    const bool is_whole =
+        machine.power != Power::refused && (!machine.emptied || cluster_.empty_disks_rejoin);
     if (!known && is_whole) nodes.push_back(id);
   };
   for (const core::NodeId id : heal.nodes) take(id);

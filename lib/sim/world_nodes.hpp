@@ -206,9 +206,24 @@ void World<S>::run_turn(core::NodeId id, const core::Now& now, std::uint64_t mos
     carry_out(id, ready);
   }
   if (over_ || host.machine.power != Power::on) return;
+  if (has_events()) report_state(id);
   if (!host.inbox.empty()) return wake(id, now_ + core::Duration(1));
   const auto timer = core_of(id)->next_timeout();
   if (timer) wake(id, host.machine.clock.when(*timer));
+}
+
+/// Reports the node's timer, and its view if that has a text form.
+template <System S>
+void World<S>::report_state(core::NodeId id) {
+  const Core& core = *core_of(id);
+  const auto timer = core.next_timeout();
+  const std::string due = timer ? "{due=" + to_text(node(id).machine.clock.when(*timer)) + "}" : "";
+  transcript_->line_if_changed(now_, name_of(id), "timer", "timer" + due);
+  if constexpr (requires {
+                  { core.view() } -> wire::DescribedRecord;
+                }) {
+    transcript_->line_if_changed(now_, name_of(id), "state", to_text(core.view(), 200));
+  }
 }
 
 /// Whether the core may see it.
@@ -250,7 +265,7 @@ void World<S>::step_timer(core::NodeId id, const core::Now& now, core::Ready<P>&
   if (!step_core(id, now, core::Timeout{}, ready)) return;
   const auto next = core_of(id)->next_timeout();
   if (next && *next <= now.mono) {
-    contract(id, "was told of a timeout at " + to_text(now.mono) + " and wants the next at " +
+    contract(id, "handled a timeout at " + to_text(now.mono) + " and set the next for " +
                      to_text(*next) + ", which is not later");
   }
 }
@@ -338,7 +353,7 @@ void World<S>::see_disk_use(core::NodeId id, const core::Persisted& persisted) {
   const std::uint64_t most = machine.use.most_bytes(segment_bytes);
   const std::uint64_t used = machine.disk.files.bytes();
   if (used <= most) return;
-  found({"disk", name_of(id) + " keeps " + std::to_string(used) + " bytes behind a snapshot, and " +
+  found({"disk", name_of(id) + " keeps " + std::to_string(used) + " bytes after a snapshot, and " +
                      std::to_string(most) + " would do"});
 }
 
@@ -369,7 +384,7 @@ void World<S>::disk_failed(core::NodeId id, const disk::Error& error) {
   Machine& machine = node(id).machine;
   if (!machine.disk.files.has_power()) {
     count(Fault::half_done);
-    return stop_node(id, machine.half_done, "a loss of power between two calls to its disk");
+    return stop_node(id, machine.half_done, "a power failure between two disk operations");
   }
   const bool sync_failed = machine.disk.files.sync_failed();
   if (sync_failed) count(Fault::sync_error);
@@ -435,11 +450,15 @@ void World<S>::send(core::NodeId id, core::Send<P>& message) {
   const Machine& machine = node(id).machine;
   const core::Badge badge{machine.disk_id, machine.door.cluster()};
   const Fate fate = network_.send(now_, id, to, message.lane);
+  const MessageId sent{id, to, message.lane, fate.number};
+  report("depart", sent);
   if (const auto wall = network_.blocked(now_, id, to)) {
+    report("lost", sent);
     count(*wall);
     return say("network", "drops", "it: " + std::string(sim::name_of(*wall)));
   }
   if (fate.lost) {
+    report("lost", sent);
     count(Fault::loss);
     return say("network", "drops", "it: loss");
   }
@@ -453,7 +472,15 @@ void World<S>::send(core::NodeId id, core::Send<P>& message) {
 
 template <System S>
 void World<S>::on(const Arrive<P>& event) {
+  const MessageId id{event.from, event.to, event.lane, event.number};
+  if (const auto delay = network_.take_delay(id)) return after(*delay, event);
+  if (network_.is_dropped(id)) {
+    report("lost", id);
+    count(Fault::loss);
+    return say("network", "drops", print(id));
+  }
   if (const auto wall = network_.blocked(now_, event.from, event.to)) {
+    report("lost", id);
     count(*wall);
     return say("network", "drops",
                "a message to " + name_of(event.to) + ": " + std::string(sim::name_of(*wall)));
@@ -461,7 +488,8 @@ void World<S>::on(const Arrive<P>& event) {
   if (!event.repeat && network_.overtaken(event.from, event.to, event.lane, event.number)) {
     count(Fault::reorder);
   }
-  if (node(event.to).machine.power != Power::on) return;
+  if (node(event.to).machine.power != Power::on) return report("lost", id);
+  report("arrive", id);
   core::Receive<P> received{event.from, event.message};
   if (knows_disks) received.badge = event.badge;
   deliver(event.to, std::move(received));
@@ -476,7 +504,7 @@ void World<S>::reply(core::NodeId id, core::Reply<P>& reply) {
   if (link->open_at_node.erase(reply.request) == 0) {
     return contract(id, "answers request " + std::to_string(reply.request.value) + " of session " +
                             std::to_string(reply.session.value) +
-                            ", which was not asked or is answered");
+                            ", which is unknown or already has a response");
   }
   say(name_of(id), "replies", reply);
   send_down(reply.session, core::Answer<Q>{reply.request, std::move(reply.result)});
@@ -492,7 +520,7 @@ void World<S>::push(core::NodeId id, const core::Push<P>& push) {
   }
 }
 
-/// The core wants it: no Closed tells it so.
+/// At the request of the core.
 template <System S>
 void World<S>::close_session(core::NodeId id, core::SessionId session) {
   Link* link = this->link(session);
@@ -500,6 +528,7 @@ void World<S>::close_session(core::NodeId id, core::SessionId session) {
   say(name_of(id), "closes", "session " + std::to_string(session.value));
   link->node_open = false;
   link->open_at_node.clear();
+  if (cluster_.confirms_closes) deliver(id, core::Closed{session});
   send_down(session, typename Link::End{});
 }
 

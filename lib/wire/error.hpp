@@ -14,7 +14,7 @@ enum class ErrorCode : std::uint8_t {
   not_canonical,  // a value written in another way than the one way there is
   unknown_field,
   missing_field,
-  repeated_field,  // a field stands twice, or after one with a higher number
+  repeated_field,  // a field appears twice, or after one with a higher number
   unknown_type,    // no alternative of the variant has this number or name
   unknown_value,   // no value of the enumeration has this number or name
   out_of_range,    // a number that the field's type cannot hold

@@ -150,7 +150,7 @@ Error syntax_error(const error_code& error, const TreeBuilder& builder, std::uin
   if (builder.repeated()) {
     return {
         ErrorCode::repeated_field, at,
-        "the member \"" + *builder.repeated() + "\" stands twice at byte " + std::to_string(at)};
+        "the member \"" + *builder.repeated() + "\" appears twice at byte " + std::to_string(at)};
   }
   const ErrorCode code =
       error == boost::json::error::too_deep ? ErrorCode::too_deep : ErrorCode::syntax;

@@ -15,7 +15,7 @@ std::string_view kind_of(const JsonValue& value) {
     std::string_view operator()(const JsonOtherNumber&) {
       return "a number with a fraction, an exponent or too many digits";
     }
-    std::string_view operator()(const std::string&) { return "a text"; }
+    std::string_view operator()(const std::string&) { return "a string"; }
     std::string_view operator()(const JsonArray&) { return "an array"; }
     std::string_view operator()(const JsonObject&) { return "an object"; }
   };
@@ -56,9 +56,9 @@ bool JsonReader::decimal_string(const JsonValue& from, std::uint64_t& value) {
 }
 
 bool JsonReader::base64(const JsonValue& from, core::Bytes& value) {
-  if (!expect<std::string>(from, "a text in base64")) return false;
+  if (!expect<std::string>(from, "a base64 string")) return false;
   auto bytes = decode_base64(std::get<std::string>(from.held));
-  if (!bytes) return fail(ErrorCode::not_canonical, "a text that is not base64");
+  if (!bytes) return fail(ErrorCode::not_canonical, "a string that is not base64");
   value = core::Bytes(std::move(*bytes));
   return true;
 }

@@ -120,7 +120,7 @@ struct JsonIn<std::chrono::time_point<Clock, core::Duration>> {
 template <>
 struct JsonIn<std::string> {
   static bool read(JsonReader& in, JsonValue& from, std::string& value) {
-    if (!in.expect<std::string>(from, "a text")) return false;
+    if (!in.expect<std::string>(from, "a string")) return false;
     value = std::move(std::get<std::string>(from.held));
     return true;
   }
@@ -136,7 +136,7 @@ struct JsonIn<core::Bytes> {
 template <DescribedEnum T>
 struct JsonIn<T> {
   static bool read(JsonReader& in, const JsonValue& from, T& value) {
-    if (!in.expect<std::string>(from, "a text")) return false;
+    if (!in.expect<std::string>(from, "a string")) return false;
     const std::string& name = std::get<std::string>(from.held);
     for (const auto& known : description<T>.values) {
       if (known.name == name) {
@@ -223,7 +223,7 @@ struct JsonIn<std::variant<Alternatives...>> {
     auto& object = std::get<JsonObject>(from.held);
     JsonValue* type = find_member(object, "type");
     if (type == nullptr) return in.fail(ErrorCode::missing_field, "the member \"type\" is missing");
-    if (!in.expect<std::string>(*type, "a text as \"type\"")) return false;
+    if (!in.expect<std::string>(*type, "a string as \"type\"")) return false;
     const std::string& name = std::get<std::string>(type->held);
     bool good = false;
     const bool known = (read_if<Alternatives>(name, in, object, variant, good) || ...);

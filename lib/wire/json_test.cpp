@@ -70,7 +70,8 @@ TEST(Json, TakesMembersInAnyOrderWithSpaces) {
 TEST(Json, NamesTypeAndFieldOfWhatIsWrong) {
   EXPECT_EQ(why_no_json<Point>(R"({"x":1,"y":2,"z":3})"), "point: unknown field \"z\"");
   EXPECT_EQ(why_no_json<Point>(R"({"x":1})"), "point.y: this field is missing");
-  EXPECT_EQ(why_no_json<Point>(R"({"x":"1","y":2})"), "point.x: a text where an integer is needed");
+  EXPECT_EQ(why_no_json<Point>(R"({"x":"1","y":2})"),
+            "point.x: a string where an integer is needed");
   EXPECT_EQ(why_no_json<Point>(R"({"x":1.0,"y":2})"),
             "point.x: a number with a fraction, an exponent or too many digits where an integer is "
             "needed");
@@ -78,11 +79,12 @@ TEST(Json, NamesTypeAndFieldOfWhatIsWrong) {
   EXPECT_EQ(why_no_json<Point>("[]"), "an array where an object is needed");
   EXPECT_EQ(why_no_json<Point>(R"({"type":"point","x":1,"y":2})"), "point: unknown field \"type\"");
   EXPECT_EQ(why_no_json<Command>("{}"), "the member \"type\" is missing");
-  EXPECT_EQ(why_no_json<Command>(R"({"type":7})"), "an integer where a text as \"type\" is needed");
+  EXPECT_EQ(why_no_json<Command>(R"({"type":7})"),
+            "an integer where a string as \"type\" is needed");
   EXPECT_EQ(why_no_json<Command>(R"({"type":"pop"})"), "unknown type \"pop\"");
   EXPECT_EQ(why_no_json<Command>(R"({"type":"drop","x":1})"), "drop: unknown field \"x\"");
   EXPECT_EQ(why_no_json<sample::Color>("\"pink\""), "unknown value \"pink\"");
-  EXPECT_EQ(why_no_json<core::Bytes>("\"a\""), "a text that is not base64");
+  EXPECT_EQ(why_no_json<core::Bytes>("\"a\""), "a string that is not base64");
 }
 
 TEST(Json, TakesAZeroFractionForNothingWhereItIsAsked) {
@@ -99,7 +101,7 @@ TEST(Json, TakesAZeroFractionForNothingWhereItIsAsked) {
 
 TEST(Json, RefusesAMemberThatStandsTwice) {
   EXPECT_EQ(from_json<Point>(R"({"x":1,"y":2,"x":3})").error().what,
-            "the member \"x\" stands twice at byte 18");
+            "the member \"x\" appears twice at byte 18");
   EXPECT_EQ(from_json<Point>(R"({"x":1,"y":2,"\u0078":3})").error().code,
             ErrorCode::repeated_field);
 }

@@ -19,7 +19,7 @@ struct JsonOtherNumber {
 struct JsonMember;
 struct JsonValue;
 using JsonArray = std::vector<JsonValue>;
-using JsonObject = std::vector<JsonMember>;  // in the order of the text; no name stands twice
+using JsonObject = std::vector<JsonMember>;  // in the order of the text; no name appears twice
 
 struct JsonValue {
   std::variant<JsonNull, bool, std::int64_t, JsonOtherNumber, std::string, JsonArray, JsonObject>

@@ -68,7 +68,7 @@ void JsonWriter::decimal_string(std::int64_t value) { text(std::to_string(value)
 void JsonWriter::decimal_string(std::uint64_t value) { text(std::to_string(value)); }
 
 void JsonWriter::text(std::string_view value) {
-  core::require(is_utf8(value), "a text that is not UTF-8 is to be written");
+  core::require(is_utf8(value), "cannot write a string that is not UTF-8");
   before_value();
   append_quoted(out_, value, true);
 }

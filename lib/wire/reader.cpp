@@ -84,7 +84,7 @@ bool Reader::text(std::string& value) {
   const std::uint64_t at = position_;
   std::string_view content;
   if (!view(content)) return false;
-  if (!is_utf8(content)) return fail(ErrorCode::not_utf8, "a text that is not UTF-8", at);
+  if (!is_utf8(content)) return fail(ErrorCode::not_utf8, "a string that is not UTF-8", at);
   value = content;
   return true;
 }

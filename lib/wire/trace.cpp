@@ -48,9 +48,9 @@ std::expected<std::optional<TraceRecord>, TraceError> TraceReader::next() {
   }
   if (!*frame) return std::nullopt;
   if (!may_come((*frame)->kind)) {
-    return std::unexpected(
-        TraceError{TraceError::Code::out_of_order, at,
-                   "a record of kind " + std::to_string((*frame)->kind) + " where none may stand"});
+    return std::unexpected(TraceError{
+        TraceError::Code::out_of_order, at,
+        "a record of kind " + std::to_string((*frame)->kind) + " where none is allowed"});
   }
   last_ = static_cast<TraceKind>((*frame)->kind);
   if (last_ != TraceKind::step) whole_turns_ = frames_.consumed();

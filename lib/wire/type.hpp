@@ -82,7 +82,7 @@ template <std::uint32_t Number, class... Fields>
 constexpr auto record(std::string_view name, Fields... fields) {
   static_assert(Number > 0, "type numbers start at 1");
   static_assert(detail::ascending(std::array<std::uint32_t, sizeof...(Fields)>{Fields::number...}),
-                "field numbers must ascend, and none may stand twice");
+                "field numbers must ascend, and none may appear twice");
   const auto all = [fields...](const auto& use) { return use(fields...); };
   return Record<Number, decltype(all)>{name, all};
 }
@@ -155,7 +155,7 @@ template <class T>
 consteval auto checked_description() {
   constexpr auto description = describe(Type<T>{});
   static_assert(names_are_good(description),
-                "a name or number stands twice, a name is missing, or a field is named \"type\"");
+                "a name or number appears twice, a name is missing, or a field is named \"type\"");
   return description;
 }
 

@@ -5,7 +5,7 @@
 namespace wire {
 
 void Writer::text(std::string_view value) {
-  core::require(is_utf8(value), "a text that is not UTF-8 is to be written");
+  core::require(is_utf8(value), "cannot write a string that is not UTF-8");
   bytes(value);
 }
 

@@ -66,7 +66,7 @@ class AnyLanguage(RealTest):
     def test_a_broker_whose_core_answers_nonsense_says_so_and_ends(self):
         broker = self.start("broker", "--port", 0, "--core", "read line; echo '{}'; sleep 1000")
         self.assertEqual(broker.wait(), 3)
-        self.assertTrue(broker.said("it answered: {}"), broker.lines)
+        self.assertTrue(broker.said("output: {}"), broker.lines)
 
     def lines_of_a_run(self, command: str) -> str:
         """All that a host and such a core say to each other in a few seeds. Each process has files of

@@ -155,7 +155,7 @@ class Disks(StoreTest):
         self.start_node(2)
         self.start_node(3)
         for number, line in ((3, "node 2 refuses this node"), (2, "refused node 3")):
-            refusal = f"{line}: it has another disk than the cluster knows.*--new-cluster"
+            refusal = f"{line}: it has a different disk than the cluster recorded.*--new-cluster"
             self.nodes[number].wait_for_line(refusal)
         self.assertEqual(self.nodes[3].get("a"), "too_few_nodes")
         self.start_node(1)

@@ -32,6 +32,10 @@ struct Impossible {
   Why operator()(const sim::Loss&) const { return messages(); }
   Why operator()(const sim::Duplicate&) const { return messages(); }
   Why operator()(const sim::Reorder&) const { return messages(); }
+  Why operator()(const sim::DropMessage&) const { return messages(); }
+  Why operator()(const sim::DelayMessage&) const { return messages(); }
+  Why operator()(const sim::FireTimer&) const { return clocks(); }
+  Why operator()(const sim::EndRun&) const { return "a run on real nodes ends with a heal"; }
   Why operator()(const sim::LostDisk&) const { return mistakes(); }
   Why operator()(const sim::Backup&) const { return mistakes(); }
   Why operator()(const sim::Restore&) const { return mistakes(); }

@@ -76,7 +76,7 @@ std::expected<Body, std::string> object_in(std::string_view value) {
   std::vector<std::string_view> seen;  // all are known, so they are few
   for (const JsonMember& member : *members) {
     for (const std::string_view name : seen) {
-      if (name == member.name) return std::unexpected(in_quotes(name) + " stands twice");
+      if (name == member.name) return std::unexpected(in_quotes(name) + " appears twice");
     }
     const Read read = read_member(member, body);
     if (!read) return std::unexpected(read.error());

@@ -112,7 +112,7 @@ TEST(ChildQueueDeathTest, EndsTheProgramWhenTheAnswerIsNone) {
 
 TEST(ChildQueueDeathTest, SaysWhatTheCoreWasToldAndAnswered) {
   EXPECT_EXIT(answer_with("nonsense"), testing::ExitedWithCode(3),
-              "it was told: .\"now\".*\"type\":\"start\".*it answered: nonsense");
+              "input: .\"now\".*\"type\":\"start\".*output: nonsense");
 }
 
 TEST(ChildQueueDeathTest, EndsTheProgramWhenTheCoreDies) {
@@ -120,7 +120,7 @@ TEST(ChildQueueDeathTest, EndsTheProgramWhenTheCoreDies) {
     use_command("read line; echo '" + ready("[]") + "'; exit 5");
     run(any_program(5, ""), 0);
   };
-  EXPECT_EXIT(run_dying(), testing::ExitedWithCode(3), "has ended with exit status 5");
+  EXPECT_EXIT(run_dying(), testing::ExitedWithCode(3), "exited with status 5");
 }
 
 TEST(ChildQueueDeathTest, EndsTheProgramWhenTheCoreIsSilent) {
@@ -129,7 +129,7 @@ TEST(ChildQueueDeathTest, EndsTheProgramWhenTheCoreIsSilent) {
         child_maker({{.command = "cat > /dev/null", .answer_limit = std::chrono::seconds(1)}}));
     run(any_program(5, ""), 0);
   };
-  EXPECT_EXIT(run_silent(), testing::ExitedWithCode(3), "has not answered within 1 s");
+  EXPECT_EXIT(run_silent(), testing::ExitedWithCode(3), "did not respond within 1 s");
 }
 
 // In a campaign each group of seeds has a process of its own: what ends that ends the whole.
@@ -145,8 +145,8 @@ TEST(ChildQueue, ACampaignEndsWithTheFirstCoreThatFails) {
   testing::internal::GetCapturedStdout();
   EXPECT_EQ(code, sim::core_failed);
   EXPECT_TRUE(errors.contains("a sad story")) << errors;
-  EXPECT_TRUE(errors.contains("has ended with exit status 1")) << errors;
-  EXPECT_TRUE(errors.contains("it was told: {\"now\"")) << errors;
+  EXPECT_TRUE(errors.contains("exited with status 1")) << errors;
+  EXPECT_TRUE(errors.contains("input: {\"now\"")) << errors;
 }
 
 }  // namespace

@@ -110,8 +110,8 @@ TEST(QueueHttp, RefusesTasksThatItCannotRead) {
        {"{\"payload\":1}x", "not JSON at byte 13"},
        {"{\"payload\":1,\"more\":2}", R"(unknown member \"more\")"},
        {"{\"p\\u0061yload\":1}", R"(unknown member \"p\\u0061yload\")"},
-       {"{\"payload\":1,\"payload\":2}", R"(\"payload\" stands twice)"},
-       {"{\"payload\":1,\"delay_ms\":\"5\"}", R"(\"delay_ms\": a text where an integer)"},
+       {"{\"payload\":1,\"payload\":2}", R"(\"payload\" appears twice)"},
+       {"{\"payload\":1,\"delay_ms\":\"5\"}", R"(\"delay_ms\": a string where an integer)"},
        {"{\"payload\":1,\"delay_ms\":null}", R"(\"delay_ms\": null where an integer)"},
        {"{\"payload\":1,\"delay_ms\":1.5}", R"(\"delay_ms\": a number with a fraction)"},
        {"{\"payload\":1,\"delay_ms\":-1}", R"(\"delay_ms\": -1 is not from 0 to 4294967295)"},
@@ -156,7 +156,7 @@ TEST(QueueHttp, RefusesLeaseRequestsThatItCannotRead) {
                       {"{\"worker\":\"ann\",\"wait_ms\":null}", "null where an integer"},
                       {"{\"worker\":\"ann\",\"visibility_ms\":1e3}", "a number with a fraction"},
                       {"{\"worker\":\"ann\",\"color\":1}", R"(unknown field \"color\")"},
-                      {"{\"worker\":\"ann\",\"worker\":\"bob\"}", R"(\"worker\" stands twice)"}});
+                      {"{\"worker\":\"ann\",\"worker\":\"bob\"}", R"(\"worker\" appears twice)"}});
   expect_refused(post("/queues/mail/leases", "{\"worker\":\"a b\"}"), bad_name);
 }
 
@@ -198,7 +198,7 @@ TEST(QueueHttp, RefusesExtensionsThatItCannotRead) {
                      {{"", "JSON: "},
                       {"{}", "extension.lease: this field is missing"},
                       {"{\"lease\":7}", "extension.lease: an integer where a text"},
-                      {"{\"lease\":\"3-17\",\"visibility_ms\":\"1\"}", "a text where an integer"},
+                      {"{\"lease\":\"3-17\",\"visibility_ms\":\"1\"}", "a string where an integer"},
                       {"{\"lease\":\"3-17\",\"visibility_ms\":-1}", "-1 is not from 0"},
                       {"{\"lease\":\"3-17\",\"visibility_ms\":4294967296}", "is not from 0"},
                       {"{\"lease\":\"3-17\",\"more\":1}", R"(unknown field \"more\")"}});
@@ -259,7 +259,7 @@ TEST(QueueHttp, RefusesSettingsThatItCannotRead) {
       "PUT", "/queues/mail", R"(\"dead_letters_to\"?: name or null})",
       {{"", "not JSON"},
        {"[]", "an object is needed"},
-       {"{\"max_length\":\"1\"}", R"(\"max_length\": a text where an integer)"},
+       {"{\"max_length\":\"1\"}", R"(\"max_length\": a string where an integer)"},
        {"{\"max_length\":-1}", R"(\"max_length\": -1 is not from 0)"},
        {"{\"max_length\":4294967296}", R"(\"max_length\": 4294967296 is not from 0)"},
        {"{\"max_length\":0}", R"(\"max_length\": 0 is no choice)"},
@@ -268,7 +268,7 @@ TEST(QueueHttp, RefusesSettingsThatItCannotRead) {
        {"{\"max_attempts\":0}", R"(\"max_attempts\": 0 is no choice)"},
        {"{\"dead_letters_to\":1}", R"(\"dead_letters_to\": an integer where a text)"},
        {"{\"dead_letters_to\":\"\"}", R"(\"dead_letters_to\": \"\" is no choice)"},
-       {"{\"max_length\":1,\"max_length\":1}", R"(\"max_length\" stands twice)"},
+       {"{\"max_length\":1,\"max_length\":1}", R"(\"max_length\" appears twice)"},
        {"{\"color\":1}", R"(unknown member \"color\")"}});
   expect_refused(ask("PUT", "/queues/mail", "{\"dead_letters_to\":\"a b\"}"), bad_name);
 }

@@ -1,0 +1,322 @@
+"""Everything around a chat core that is not chat logic: message types, the disk, the timer and JSON.
+
+To write a core you need the types and the public methods of Node. The rest translates them to the
+line protocol of src/reference/any-language.md.
+"""
+
+import json
+import os
+import shlex
+import sys
+from collections import deque
+from collections.abc import Callable
+from dataclasses import dataclass, fields, is_dataclass
+from typing import Any, get_args
+
+Json = dict[str, Any]
+Connection = int  # one WebSocket; a user can have several
+
+# ---- What clients send ------------------------------------------------------------------------
+
+
+@dataclass(frozen=True)
+class Request:
+    """Identifies a command. Each needs exactly one reply."""
+
+    connection: Connection
+    id: int
+
+
+@dataclass(frozen=True)
+class Join:
+    room: str
+    name: str
+    after: int | None = None  # a returning client has every message up to this number
+
+
+@dataclass(frozen=True)
+class Leave:
+    room: str
+
+
+@dataclass(frozen=True)
+class Say:
+    room: str
+    id: str  # chosen by the client, and the same in every retry
+    seen: int
+    text: str
+
+
+@dataclass(frozen=True)
+class Read:
+    room: str
+    before: int | None = None
+
+
+# ---- What clients receive ---------------------------------------------------------------------
+
+
+@dataclass(frozen=True)
+class Message:
+    room: str
+    number: int  # 1, 2, 3, ... within the room
+    id: str
+    sender: str
+    text: str
+    at: int  # Unix time, for display only
+
+
+@dataclass(frozen=True)
+class Presence:
+    room: str
+    people: list[str]  # sorted, without duplicates
+    others: int = 0
+
+
+@dataclass(frozen=True)
+class Joined:
+    room: str
+    first: int  # the first message that this connection will be sent
+    last: int  # the room's latest message
+    log: int = 1  # changes only in a chat that can delete or restore rooms
+
+
+@dataclass(frozen=True)
+class Left:
+    room: str
+
+
+@dataclass(frozen=True)
+class Said:
+    room: str
+    id: str
+    number: int
+
+
+@dataclass(frozen=True)
+class Page:
+    messages: list[Message]
+
+
+@dataclass(frozen=True)
+class Refused:
+    room: str
+    id: str
+    reason: str
+
+
+Command = Join | Leave | Say | Read
+Result = Joined | Left | Said | Page | Refused
+
+# ---- Between the servers and the broker (stage 4) ---------------------------------------------
+
+
+@dataclass(frozen=True)
+class Follow:
+    """A server's subscription to one room."""
+
+    room: str
+    last: int  # the server has every message up to this number
+    people: list[str]
+
+
+@dataclass(frozen=True)
+class Report:
+    """A server's heartbeat."""
+
+    rooms: list[Follow]
+
+
+@dataclass(frozen=True)
+class Forward:
+    question: int  # matches the Answer to this command
+    name: str
+    command: Command
+
+
+@dataclass(frozen=True)
+class Answer:
+    question: int
+    result: Result
+
+
+@dataclass(frozen=True)
+class News:
+    room: str
+    last: int
+    messages: list[Message]
+
+
+PeerMessage = Report | Forward | Answer | News | Presence
+
+
+@dataclass(frozen=True)
+class Config:
+    id: int
+    broker: int  # its node ID
+    shown_messages: int  # how much history a newcomer gets, and the size of a page
+    report_ms: int  # the heartbeat interval
+    silence_ms: int  # a server without a heartbeat for this long is considered down
+    ask_again_ms: int  # the retry interval for requests to the broker
+
+
+class Node:
+    """The base class of a core. Override the handlers that you need."""
+
+    def __init__(self, config: Config) -> None:
+        self.config = config
+        self.incarnation = 0  # counts this node's starts
+        self.now_ms = 0  # a monotonic clock
+        self.unix_time = 0
+        self._ready: Json = {}
+        self._timer_ms: int | None = None
+        self._last_write = self._last_durable = 0
+        self._waiting: deque[tuple[int, Callable[[], None]]] = deque()
+
+    def on_start(self, saved: list[Message]) -> None:
+        """Runs first after every start, with the messages on disk."""
+
+    def on_join(self, request: Request, join: Join) -> None:
+        """Reply with Joined."""
+
+    def on_say(self, request: Request, say: Say) -> None:
+        """Reply with Said or Refused."""
+
+    def on_leave(self, request: Request, leave: Leave) -> None:
+        """Reply with Left."""
+
+    def on_read(self, request: Request, read: Read) -> None:
+        """Reply with a Page."""
+
+    def on_closed(self, connection: Connection) -> None:
+        """The connection has ended, possibly long ago."""
+
+    def on_backlog(self, connection: Connection, full: bool) -> None:
+        """The connection's send buffer has filled up, or drained again."""
+
+    def on_peer(self, sender: int, message: PeerMessage) -> None:
+        """Messages between nodes can be lost, duplicated and reordered."""
+
+    def on_timeout(self) -> None:
+        """The timer has expired."""
+
+    def reply(self, request: Request, result: Result) -> None:
+        caller = {"session": str(request.connection), "request": str(request.id)}
+        self._ready["replies"].append({**caller, "result": _encode(result)})
+
+    def send(self, connection: Connection, event: Message | Presence) -> None:
+        if not isinstance(connection, int) or not isinstance(event, Message | Presence):
+            raise TypeError(f"send() takes a connection and one message, but got {connection!r} and {event!r}")
+        self._ready["pushes"].append({"sessions": [str(connection)], "event": _encode(event)})
+
+    def send_to_peer(self, node: int, message: PeerMessage) -> None:
+        self._ready["messages"].append({"to": node, "lane": "control", "message": _encode(message)})
+
+    def set_timer(self, delay_ms: int) -> None:
+        self._timer_ms = self.now_ms + delay_ms
+
+    def save(self, message: Message) -> None:
+        """Starts appending a message to the disk. A crash can still lose it."""
+        self._last_write += 1
+        write = {"lane": "control", "seq": str(self._last_write), "kind": "log", "covers": "0"}
+        self._ready["writes"].append({**write, "records": [_encode(message)]})
+
+    def when_durable(self, action: Callable[[], None]) -> None:
+        """Runs `action` once everything saved so far is durable. Actions run in order."""
+        self._waiting.append((self._last_write, action))
+
+    def page(self, messages: list[Message], read: Read) -> Page:
+        """The part of a room's messages that `read` requests."""
+        end = len(messages) if read.before is None else min(len(messages), max(0, read.before - 1))
+        return Page(messages[max(0, end - self.config.shown_messages) : end])
+
+    # ---- The line protocol --------------------------------------------------------------------
+
+    def step(self, line: Json) -> Json:
+        """Maps one parsed input line to its answer. It does no I/O, so any host can call it."""
+        self.now_ms, self.unix_time = int(line["now"]["mono"]) // 1000, int(line["now"]["wall"]) // 1_000_000
+        self._ready = {"writes": [], "loads": [], "messages": [], "replies": [], "pushes": [], "closes": []}
+        event = line["input"]
+        match event["type"]:
+            case "start":
+                self._ready["peers"] = [] if self.config.id == self.config.broker else line["config"]["members"][:1]
+                self.incarnation = int(event["incarnation"])
+                self._last_write = self._last_durable = int(event["recovered"]["last_control"])
+                self.on_start(_recover(event["recovered"]))
+            case "request":
+                handler = getattr(self, f"on_{event['command']['type']}")
+                handler(Request(int(event["session"]), int(event["request"])), _decode(event["command"]))
+            case "closed":
+                self.on_closed(int(event["session"]))
+            case "backlog":
+                self.on_backlog(int(event["session"]), event["full"])
+            case "receive":
+                self.on_peer(event["from"], _decode(event["message"]))
+            case "persisted":
+                self._last_durable = int(event["seq"])
+            case "timeout":
+                self._timer_ms = None
+                self.on_timeout()
+        while self._waiting and self._waiting[0][0] <= self._last_durable:
+            self._waiting.popleft()[1]()
+        return {"ready": self._ready} | ({} if self._timer_ms is None else {"next_timeout": str(self._timer_ms * 1000)})
+
+
+_TYPES = {kind.__name__.lower(): kind for kind in get_args(Command | Result | PeerMessage | Message | Follow)}
+_LIST_ITEMS = {"messages": "message", "rooms": "follow"}
+# Required on the wire, but only the C++ chat uses them.
+_UNUSED_FIELDS: dict[str, Json] = {
+    "follow": {"log": 1, "presence": "0"},
+    "report": {"incarnation": "0", "count": "0"},
+    "news": {"log": 1, "first": 1},
+}
+
+
+def _encode(record: object, tagged: bool = True) -> Json:
+    kind = type(record).__name__.lower()
+    encoded: Json = {"type": kind} if tagged else {}
+    for name, value in vars(record).items():
+        if name in _LIST_ITEMS:
+            encoded[name] = [_encode(item, tagged=False) for item in value]
+        elif is_dataclass(value):
+            encoded[name] = _encode(value)
+        elif value is not None:
+            encoded["from" if name == "sender" else name] = str(value) if name == "question" else value
+    return encoded | _UNUSED_FIELDS.get(kind, {})
+
+
+def _decode(encoded: Json) -> Any:
+    def value_of(name: str) -> object:
+        value: Any = encoded.get("from" if name == "sender" else name)
+        if name in _LIST_ITEMS:
+            return [_decode({"type": _LIST_ITEMS[name], **item}) for item in value]
+        if isinstance(value, dict):
+            return _decode(value)
+        return int(value) if name == "question" else value
+
+    kind = _TYPES[encoded["type"]]
+    return kind(*(value_of(field.name) for field in fields(kind)))
+
+
+def _recover(recovered: Json) -> list[Message]:
+    records = [record for write in recovered["log"] for record in write["records"]]
+    if recovered["snapshot"] or any(record["type"] != "message" for record in records):
+        raise SystemExit("This data directory belongs to the C++ chat. No messages were changed. Use an empty one.")
+    return [_decode(record) for record in records]
+
+
+def run(make_node: Callable[[Config], Node]) -> None:
+    """Answers the host's lines on standard input. In a terminal, prints how to start a host instead."""
+    if sys.stdin.isatty() or len(sys.argv) > 1:
+        core = shlex.quote(shlex.join(["python3", os.path.relpath(sys.argv[0])]))
+        print("This is the core of a chat node. Run it with the chat page, or check it in the simulator:")
+        print(f"  ./lab up chat --core {core}\n  ./lab sim chat --core {core} --seeds 0..19")
+        return
+    answers, sys.stdout = sys.stdout, sys.stderr  # print() in a handler must not corrupt the protocol
+    for text in sys.stdin.buffer:
+        line = json.loads(text)
+        if config := line.get("config"):  # the first line, and the first after each crash
+            values = {**config, "id": config["self"], "broker": config["members"][0]["id"]}
+            node = make_node(Config(*(values[field.name] for field in fields(Config))))
+        answers.write(json.dumps(node.step(line)) + "\n")
+        answers.flush()

@@ -1,0 +1,252 @@
+// Everything around a chat core that is not chat logic: message types, the disk, the timer and JSON.
+//
+// To write a core you need the types and the public methods of Node. The rest translates them to the
+// line protocol of src/reference/any-language.md.
+
+/** One WebSocket; a user can have several. */
+export type Connection = number;
+
+// ---- What clients send --------------------------------------------------------------------------
+
+/** Identifies a command. Each needs exactly one reply. */
+export type Request = { connection: Connection; id: string };
+/** A returning client has every message up to number `after`. */
+export type Join = { type: "join"; room: string; name: string; after?: number };
+export type Leave = { type: "leave"; room: string };
+/** `id` is chosen by the client, and is the same in every retry. */
+export type Say = { type: "say"; room: string; id: string; text: string };
+export type Read = { type: "read"; room: string; before?: number };
+export type Command = Join | Leave | Say | Read;
+
+// ---- What clients receive -----------------------------------------------------------------------
+
+/** `number` counts 1, 2, 3, ... within the room. `at` is Unix time, for display only. */
+export type Message = { room: string; number: number; id: string; from: string; text: string; at: number };
+/** `people` is sorted and has no duplicates. */
+export type Presence = { type: "presence"; room: string; people: string[] };
+export type Result =
+  // `first` is the first message that this connection will be sent, and `last` the room's latest.
+  | { type: "joined"; room: string; first: number; last: number }
+  | { type: "left"; room: string }
+  | { type: "said"; room: string; id: string; number: number }
+  | { type: "page"; messages: Message[] }
+  | { type: "refused"; room: string; id: string; reason: string };
+
+// ---- Between the servers and the broker (stage 4) -----------------------------------------------
+
+/** A server's subscription to one room. The server has every message up to number `last`. */
+export type Follow = { room: string; last: number; people: string[] };
+/** A server's heartbeat. */
+export type Report = { type: "report"; rooms: Follow[] };
+/** `question` matches the Answer to this command. */
+export type Forward = { type: "forward"; question: bigint; name: string; command: Command };
+export type Answer = { type: "answer"; question: bigint; result: Result };
+export type News = { type: "news"; room: string; last: number; messages: Message[] };
+export type PeerMessage = Report | Forward | Answer | News | Presence;
+
+export type Config = {
+  id: number;
+  broker: number; // its node ID
+  shownMessages: number; // how much history a newcomer gets, and the size of a page
+  reportMs: number; // the heartbeat interval
+  silenceMs: number; // a server without a heartbeat for this long is considered down
+  askAgainMs: number; // the retry interval for requests to the broker
+};
+
+/** A Map that creates a missing value on first use. */
+export class DefaultMap<Key, Value> extends Map<Key, Value> {
+  readonly #create: () => Value;
+
+  constructor(create: () => Value) {
+    super();
+    this.#create = create;
+  }
+
+  get(key: Key): Value {
+    const value = super.get(key) ?? this.#create();
+    this.set(key, value);
+    return value;
+  }
+}
+
+/** The base class of a core. Override the handlers that you need. */
+export class Node {
+  readonly config: Config;
+  incarnation = 0n; // counts this node's starts
+  nowMs = 0; // a monotonic clock
+  unixTime = 0;
+  #ready: Record<string, object[]> = {};
+  #timerMs: number | undefined;
+  #lastWrite = 0;
+  #lastDurable = 0;
+  readonly #waiting: { write: number; action: () => void }[] = [];
+
+  constructor(config: Config) {
+    this.config = config;
+  }
+
+  /** Runs first after every start, with the messages on disk. */
+  onStart(_saved: Message[]): void {}
+  /** Reply with "joined". */
+  onJoin(_request: Request, _join: Join): void {}
+  /** Reply with "said" or "refused". */
+  onSay(_request: Request, _say: Say): void {}
+  /** Reply with "left". */
+  onLeave(_request: Request, _leave: Leave): void {}
+  /** Reply with a "page". */
+  onRead(_request: Request, _read: Read): void {}
+  /** The connection has ended, possibly long ago. */
+  onClosed(_connection: Connection): void {}
+  /** The connection's send buffer has filled up, or drained again. */
+  onBacklog(_connection: Connection, _full: boolean): void {}
+  /** Messages between nodes can be lost, duplicated and reordered. */
+  onPeer(_sender: number, _message: PeerMessage): void {}
+  /** The timer has expired. */
+  onTimeout(): void {}
+
+  reply(request: Request, result: Result): void {
+    this.#ready.replies.push({ session: String(request.connection), request: request.id, result: encode(result) });
+  }
+
+  send(connection: Connection, event: Message | Presence): void {
+    if (typeof connection !== "number" || event?.room === undefined) {
+      throw new TypeError(`send() takes a connection and one message, but got ${JSON.stringify([connection, event])}`);
+    }
+    this.#ready.pushes.push({ sessions: [String(connection)], event: encode(event) });
+  }
+
+  sendToPeer(node: number, message: PeerMessage): void {
+    this.#ready.messages.push({ to: node, lane: "control", message: encode(message) });
+  }
+
+  setTimer(delayMs: number): void {
+    this.#timerMs = this.nowMs + delayMs;
+  }
+
+  /** Starts appending a message to the disk. A crash can still lose it. */
+  save(message: Message): void {
+    const seq = String(++this.#lastWrite);
+    this.#ready.writes.push({ lane: "control", seq, kind: "log", covers: "0", records: [encode(message)] });
+  }
+
+  /** Runs `action` once everything saved so far is durable. Actions run in order. */
+  whenDurable(action: () => void): void {
+    this.#waiting.push({ write: this.#lastWrite, action });
+  }
+
+  /** The part of a room's messages that a Read requests. */
+  page(messages: Message[], { before = Infinity }: Read): Result {
+    const end = Math.min(messages.length, Math.max(0, before - 1));
+    return { type: "page", messages: messages.slice(Math.max(0, end - this.config.shownMessages), end) };
+  }
+
+  // ---- The line protocol ------------------------------------------------------------------------
+
+  /** Maps one parsed input line to its answer. It does no I/O, so any host can call it. */
+  step({ now, config, input }: Line): object {
+    this.nowMs = Math.floor(Number(now.mono) / 1000);
+    this.unixTime = Math.floor(Number(now.wall) / 1_000_000);
+    this.#ready = { writes: [], loads: [], messages: [], replies: [], pushes: [], closes: [] };
+    if (config) this.#ready.peers = this.config.id === this.config.broker ? [] : config.members.slice(0, 1);
+    this.#dispatch(input);
+    while (this.#waiting.length > 0 && this.#waiting[0].write <= this.#lastDurable) this.#waiting.shift()?.action();
+    return { ready: this.#ready, next_timeout: this.#timerMs === undefined ? undefined : String(this.#timerMs * 1000) };
+  }
+
+  #dispatch(input: Input): void {
+    if (input.type === "start") {
+      this.incarnation = BigInt(input.incarnation);
+      this.#lastWrite = this.#lastDurable = Number(input.recovered.last_control);
+      this.onStart(recover(input.recovered));
+    } else if (input.type === "request") {
+      const request = { connection: Number(input.session), id: input.request };
+      if (input.command.type === "join") this.onJoin(request, input.command);
+      else if (input.command.type === "say") this.onSay(request, input.command);
+      else if (input.command.type === "leave") this.onLeave(request, input.command);
+      else this.onRead(request, input.command);
+    } else if (input.type === "closed") {
+      this.onClosed(Number(input.session));
+    } else if (input.type === "backlog") {
+      this.onBacklog(Number(input.session), input.full);
+    } else if (input.type === "receive") {
+      const { from, message } = input;
+      this.onPeer(from, "question" in message ? { ...message, question: BigInt(message.question) } : message);
+    } else if (input.type === "persisted") {
+      this.#lastDurable = Number(input.seq);
+    } else if (input.type === "timeout") {
+      this.#timerMs = undefined;
+      this.onTimeout();
+    }
+  }
+}
+
+type Recovered = { snapshot: object[]; log: { records: (Message & { type: string })[] }[]; last_control: string };
+type Input =
+  | { type: "start"; recovered: Recovered; incarnation: string }
+  | { type: "request"; session: string; request: string; command: Command }
+  | { type: "closed"; session: string }
+  | { type: "backlog"; session: string; full: boolean }
+  | { type: "receive"; from: number; message: PeerMessage }
+  | { type: "persisted"; seq: string }
+  | { type: "timeout" | "room" };
+type Settings = Record<"self" | "shown_messages" | "report_ms" | "silence_ms" | "ask_again_ms", number>;
+type Line = { now: { mono: string; wall: string }; config?: Settings & { members: { id: number }[] }; input: Input };
+
+/** Adds the fields that are required on the wire, but that only the C++ chat uses. */
+function encode(record: Message | Result | PeerMessage): object {
+  if (!("type" in record)) return { type: "message", ...record };
+  switch (record.type) {
+    case "joined":
+      return { ...record, log: 1 };
+    case "presence":
+      return { ...record, others: 0 };
+    case "news":
+      return { ...record, log: 1, first: 1 };
+    case "report": {
+      const rooms = record.rooms.map((follow) => ({ ...follow, log: 1, presence: "0" }));
+      return { ...record, rooms, incarnation: "0", count: "0" };
+    }
+    case "forward":
+      return { ...record, question: String(record.question) };
+    case "answer":
+      return { ...record, question: String(record.question), result: encode(record.result) };
+    default:
+      return record;
+  }
+}
+
+function recover({ snapshot, log }: Recovered): Message[] {
+  const records = log.flatMap((write) => write.records);
+  if (snapshot.length > 0 || records.some((record) => record.type !== "message")) {
+    throw new Error("This data directory belongs to the C++ chat. No messages were changed. Use an empty one.");
+  }
+  return records.map(({ type: _, ...message }) => message);
+}
+
+/** Answers the host's lines on standard input. In a terminal, prints how to start a host instead. */
+export function run(makeNode: (config: Config) => Node): void {
+  if (process.stdin.isTTY || process.argv.length > 2) {
+    const core = `'node ${process.getBuiltinModule("node:path").relative(".", process.argv[1])}'`;
+    console.log("This is the core of a chat node. Run it with the chat page, or check it in the simulator:");
+    console.log(`  ./lab up chat --core ${core}\n  ./lab sim chat --core ${core} --seeds 0..19`);
+    return;
+  }
+  console.log = console.error; // console.log() in a handler must not corrupt the protocol
+  let node: Node | undefined;
+  const { createInterface } = process.getBuiltinModule("node:readline");
+  createInterface({ input: process.stdin }).on("line", (text) => {
+    const line: Line = JSON.parse(text);
+    // The first line, and the first after each crash.
+    if (line.config) {
+      node = makeNode({
+        id: line.config.self,
+        broker: line.config.members[0].id,
+        shownMessages: line.config.shown_messages,
+        reportMs: line.config.report_ms,
+        silenceMs: line.config.silence_ms,
+        askAgainMs: line.config.ask_again_ms,
+      });
+    }
+    process.stdout.write(`${JSON.stringify(node?.step(line))}\n`);
+  });
+}

@@ -1,0 +1,108 @@
+"""The chat, stage 3: each connection has an offset into the room's log, and one loop delivers from there."""
+
+from collections import defaultdict
+from dataclasses import dataclass, field
+
+import chat_support as chat
+
+
+@dataclass
+class Reader:
+    """One connection in one room."""
+
+    name: str
+    next: int  # the number of the next message to send
+    has_presence: bool = False  # it was sent the current user list
+
+
+@dataclass
+class Room:
+    messages: list[chat.Message] = field(default_factory=list)  # durable; message 1 is at index 0
+    numbers: dict[str, int] = field(default_factory=dict)  # by ID, including messages still being written
+    readers: dict[chat.Connection, Reader] = field(default_factory=dict)
+
+
+class Chat(chat.Node):
+    def __init__(self, config: chat.Config) -> None:
+        super().__init__(config)
+        self.rooms: defaultdict[str, Room] = defaultdict(Room)
+        self.slow: set[chat.Connection] = set()  # their send buffers are full
+
+    def on_start(self, saved: list[chat.Message]) -> None:
+        for message in saved:
+            room = self.rooms[message.room]
+            room.messages.append(message)
+            room.numbers[message.id] = message.number
+
+    def on_join(self, request: chat.Request, join: chat.Join) -> None:
+        room = self.rooms[join.room]
+        last = len(room.messages)
+        has = max(0, last - self.config.shown_messages) if join.after is None else min(last, join.after)
+        self.reply(request, chat.Joined(join.room, first=has + 1, last=last))
+        room.readers[request.connection] = Reader(join.name, next=has + 1)
+        self.presence_changed(join.room)
+
+    def serve(self, name: str) -> None:
+        room = self.rooms[name]
+        people = sorted({reader.name for reader in room.readers.values()})
+        for connection, reader in room.readers.items():
+            if connection in self.slow:
+                continue
+            while reader.next <= len(room.messages):
+                self.send(connection, room.messages[reader.next - 1])
+                reader.next += 1
+            if not reader.has_presence:
+                self.send(connection, chat.Presence(name, people))
+                reader.has_presence = True
+
+    def on_backlog(self, connection: chat.Connection, full: bool) -> None:
+        if full:
+            self.slow.add(connection)
+        else:
+            self.slow.discard(connection)
+            for name in self.rooms:
+                self.serve(name)
+
+    def on_say(self, request: chat.Request, say: chat.Say) -> None:
+        room = self.rooms[say.room]
+        sender = room.readers.get(request.connection)
+        if sender is None:
+            self.reply(request, chat.Refused(say.room, say.id, "not_in_room"))
+            return
+        if say.id not in room.numbers:  # otherwise it is a retry
+            number = room.numbers[say.id] = len(room.numbers) + 1
+            message = chat.Message(say.room, number, say.id, sender.name, say.text, self.unix_time)
+            self.save(message)
+            self.when_durable(lambda: self.publish(message))
+        said = chat.Said(say.room, say.id, room.numbers[say.id])
+        self.when_durable(lambda: self.reply(request, said))
+
+    def publish(self, message: chat.Message) -> None:
+        room = self.rooms[message.room]
+        room.messages.append(message)
+        self.serve(message.room)
+
+    def on_read(self, request: chat.Request, read: chat.Read) -> None:
+        self.reply(request, self.page(self.rooms[read.room].messages, read))
+
+    def on_leave(self, request: chat.Request, leave: chat.Leave) -> None:
+        self.remove(request.connection, leave.room)
+        self.reply(request, chat.Left(leave.room))
+
+    def on_closed(self, connection: chat.Connection) -> None:
+        self.slow.discard(connection)
+        for name in self.rooms:
+            self.remove(connection, name)
+
+    def remove(self, connection: chat.Connection, name: str) -> None:
+        if self.rooms[name].readers.pop(connection, None) is not None:
+            self.presence_changed(name)
+
+    def presence_changed(self, name: str) -> None:
+        for reader in self.rooms[name].readers.values():
+            reader.has_presence = False
+        self.serve(name)
+
+
+if __name__ == "__main__":
+    chat.run(Chat)

@@ -1,0 +1,108 @@
+// The chat, stage 3: each connection has an offset into the room's log, and one loop delivers from there.
+import * as chat from "./chat_support.ts";
+
+/** One connection in one room. */
+type Reader = {
+  name: string;
+  next: number; // the number of the next message to send
+  hasPresence: boolean; // it was sent the current user list
+};
+
+class Room {
+  messages: chat.Message[] = []; // durable; message 1 is at index 0
+  numbers = new Map<string, number>(); // by ID, including messages still being written
+  readers = new Map<chat.Connection, Reader>();
+}
+
+class Chat extends chat.Node {
+  rooms = new chat.DefaultMap<string, Room>(() => new Room());
+  slow = new Set<chat.Connection>(); // their send buffers are full
+
+  onStart(saved: chat.Message[]): void {
+    for (const message of saved) {
+      const room = this.rooms.get(message.room);
+      room.messages.push(message);
+      room.numbers.set(message.id, message.number);
+    }
+  }
+
+  onJoin(request: chat.Request, join: chat.Join): void {
+    const room = this.rooms.get(join.room);
+    const last = room.messages.length;
+    const has = Math.min(last, join.after ?? Math.max(0, last - this.config.shownMessages));
+    this.reply(request, { type: "joined", room: join.room, first: has + 1, last });
+    room.readers.set(request.connection, { name: join.name, next: has + 1, hasPresence: false });
+    this.presenceChanged(join.room);
+  }
+
+  serve(name: string): void {
+    const room = this.rooms.get(name);
+    const names = [...room.readers.values()].map((reader) => reader.name);
+    const people = [...new Set(names)].sort();
+    for (const [connection, reader] of room.readers) {
+      if (this.slow.has(connection)) continue;
+      for (; reader.next <= room.messages.length; reader.next++) {
+        this.send(connection, room.messages[reader.next - 1]);
+      }
+      if (!reader.hasPresence) this.send(connection, { type: "presence", room: name, people });
+      reader.hasPresence = true;
+    }
+  }
+
+  onBacklog(connection: chat.Connection, full: boolean): void {
+    if (full) {
+      this.slow.add(connection);
+    } else {
+      this.slow.delete(connection);
+      for (const name of this.rooms.keys()) this.serve(name);
+    }
+  }
+
+  onSay(request: chat.Request, { room, id, text }: chat.Say): void {
+    const { readers, numbers } = this.rooms.get(room);
+    const from = readers.get(request.connection)?.name;
+    if (from === undefined) {
+      this.reply(request, { type: "refused", room, id, reason: "not_in_room" });
+      return;
+    }
+    const number = numbers.get(id) ?? numbers.size + 1; // a retry keeps its number
+    if (!numbers.has(id)) {
+      numbers.set(id, number);
+      const message = { room, number, id, from, text, at: this.unixTime };
+      this.save(message);
+      this.whenDurable(() => this.publish(message));
+    }
+    this.whenDurable(() => this.reply(request, { type: "said", room, id, number }));
+  }
+
+  publish(message: chat.Message): void {
+    const room = this.rooms.get(message.room);
+    room.messages.push(message);
+    this.serve(message.room);
+  }
+
+  onRead(request: chat.Request, read: chat.Read): void {
+    this.reply(request, this.page(this.rooms.get(read.room).messages, read));
+  }
+
+  onLeave(request: chat.Request, { room }: chat.Leave): void {
+    this.remove(request.connection, room);
+    this.reply(request, { type: "left", room });
+  }
+
+  onClosed(connection: chat.Connection): void {
+    this.slow.delete(connection);
+    for (const name of this.rooms.keys()) this.remove(connection, name);
+  }
+
+  remove(connection: chat.Connection, name: string): void {
+    if (this.rooms.get(name).readers.delete(connection)) this.presenceChanged(name);
+  }
+
+  presenceChanged(name: string): void {
+    for (const reader of this.rooms.get(name).readers.values()) reader.hasPresence = false;
+    this.serve(name);
+  }
+}
+
+chat.run((config) => new Chat(config));

@@ -14,6 +14,7 @@ option(LAB_PROGRAMS_ONLY "Build only the programs of the systems" OFF)
 option(LAB_FUZZ "Build the libFuzzer targets (clang)" OFF)
 
 include(cmake/lab.cmake)
+include(lib/system/system.cmake)
 
 add_subdirectory(lib)
 add_subdirectory(examples)

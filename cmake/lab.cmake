@@ -35,6 +35,7 @@ set(LAB_MAY_USE_sim core wire check disk)
 set(LAB_MAY_USE_net core wire wire_json disk flags)
 set(LAB_MAY_USE_flags "")
 set(LAB_MAY_USE_child core wire wire_json)
+set(LAB_MAY_USE_system core child flags net sim)
 set(LAB_MAY_USE_page core net)
 set(LAB_MAY_USE_api core wire wire_json net)
 

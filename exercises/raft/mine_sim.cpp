@@ -1,10 +1,10 @@
 // The simulator with the node of my/raft.
-#include "any_program.hpp"
 #include "mine_main.hpp"
 #include "promises.hpp"
 #include "raft_support.hpp"
+#include "system.hpp"
 
 int main(int argc, char** argv) {
   figure2::AnyNode::use(figure2::node_maker());
-  return run_mine(argc, argv, raft::all_promises.size(), raft::any_program);
+  return run_mine(argc, argv, raft::all_promises.size(), raft::Definition::simulator);
 }

@@ -1,8 +1,9 @@
 // Runs the scripted tests on a node in any language: process_raft_test COMMAND.
 #include <cstdio>
 
-#include "child_raft.hpp"
 #include "gtest/gtest.h"
+#include "system.hpp"
+#include "system/cores.hpp"
 
 int main(int argc, char** argv) {
   testing::InitGoogleTest(&argc, argv);
@@ -10,6 +11,6 @@ int main(int argc, char** argv) {
     std::fprintf(stderr, "error: %s takes one argument: the command that runs a core\n", argv[0]);
     return 2;
   }
-  core::Any<raft::Protocol>::use(raft::child_maker({{.command = argv[1]}}));
+  sys::use_process<raft::Definition>({.command = argv[1]});
   return RUN_ALL_TESTS();
 }

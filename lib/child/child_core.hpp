@@ -28,18 +28,6 @@
 
 namespace child {
 
-/// The lines of a system that has no view and only replies to requests.
-template <class P>
-struct PlainLines {
-  using Protocol = P;
-  using View = core::NoView;
-  using Answer = CoreAnswer<P>;
-
-  static std::string objection(const core::Ready<P>& ready) {
-    return ready.pushes.empty() ? "" : "has pushes: this system only replies to requests";
-  }
-};
-
 template <class L>
 class ChildCore final : public core::AnyCore<typename L::Protocol, typename L::View> {
  public:

@@ -5,3 +5,4 @@ lab_core(queue_core
           queue_invariants.cpp queue_digest.cpp
   USES core wire)
 target_link_libraries(queue_core PUBLIC queue_client)
+lab_definition(queue queue_client)

@@ -14,14 +14,7 @@ lab_embed(queue_http page/page.js page_files.hpp queue::page_js)
 lab_embed(queue_http page/view.js page_files.hpp queue::view_js)
 lab_library(queue_story SOURCES story.cpp LINKS queue_core)
 
-# A core of which nobody knows the inside; and one in a process of its own, in any language.
-add_library(queue_any INTERFACE)
-target_include_directories(queue_any INTERFACE ${CMAKE_CURRENT_SOURCE_DIR})
-target_link_libraries(queue_any INTERFACE queue_client)
-add_library(queue_child STATIC child_queue.cpp)
-target_compile_options(queue_child PRIVATE ${LAB_WARNINGS})
-target_link_libraries(queue_child PUBLIC queue_any child wire_json)
-lab_program(queue_stdio SOURCES queue_stdio.cpp LINKS queue_core child)
+lab_program(queue_stdio SOURCES queue_stdio.cpp LINKS queue_core queue_lines)
 
 # The broker when its core may be any: built once for all of them, and without the shipped one.
 add_library(queue_any_broker STATIC any_broker.cpp)

@@ -1,9 +1,9 @@
 #include "any_broker.hpp"
 
-#include "any_queue.hpp"
 #include "http.hpp"
 #include "messages_wire.hpp"
 #include "net/program.hpp"
+#include "system.hpp"
 #include "watch.hpp"
 
 namespace queue {

@@ -6,13 +6,15 @@ lab_program(queue_sim
           queue_ledger.cpp client_laws.cpp
   LINKS queue_core queue_work_sim)
 
+# Any core of the queue, judged by its promises alone: built once for all of them.
+lab_library(queue_any_sim SOURCES any_system.cpp simulator.cpp promises.cpp LINKS queue_any queue_work_sim)
+
 if(LAB_SIM_ONLY)
   return()
 endif()
 
-# Any core of the queue, judged by its promises alone: built once for all of them.
-lab_library(queue_any_sim SOURCES any_system.cpp any_program.cpp promises.cpp LINKS queue_any queue_work_sim)
-lab_program(queue_promises SOURCES queue_promises_main.cpp LINKS queue_core queue_any_sim queue_child)
+lab_any_core_simulator(queue queue.hpp Queue)
+lab_stage_simulators(queue queue Queue)
 
 lab_test(queue_test
   SOURCES queue_test.cpp queue_retry_test.cpp queue_key_test.cpp queue_limits_test.cpp

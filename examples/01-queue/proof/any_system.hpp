@@ -1,4 +1,4 @@
-// The queue for the simulator when its core may be any (any_queue.hpp): one broker and its clients,
+// The queue for the simulator when its core may be any (system.hpp): one broker and its clients,
 // as in queue_work.hpp, and nothing is asked of it but what the six promises are about
 // (promises.hpp).
 #pragma once
@@ -8,11 +8,11 @@
 #include <string_view>
 #include <vector>
 
-#include "any_queue.hpp"
 #include "client.hpp"
 #include "promises.hpp"
 #include "queue_work.hpp"
 #include "sim/system.hpp"
+#include "system.hpp"
 #include "task_story.hpp"
 #include "wire/type.hpp"
 

@@ -1,5 +1,3 @@
-#include "child_queue.hpp"
-
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -7,10 +5,12 @@
 #include <fstream>
 #include <string>
 
-#include "any_program.hpp"
-#include "any_queue.hpp"
+#include "child/core_process.hpp"
 #include "queue.hpp"
 #include "sim/campaign.hpp"
+#include "sim/program.hpp"
+#include "system.hpp"
+#include "system/cores.hpp"
 
 namespace queue {
 namespace {
@@ -21,7 +21,7 @@ using ChildQueueDeathTest = testing::Test;
 const std::string shipped = LAB_QUEUE_STDIO;
 
 void use_command(const std::string& command) {
-  AnyQueue::use(child_maker({{.command = command, .answer_limit = std::chrono::seconds(3'600)}}));
+  sys::use_process<Definition>({.command = command, .answer_limit = std::chrono::seconds(3'600)});
 }
 
 sim::RunResult run(const sim::Program& program, std::uint64_t seed) {
@@ -50,10 +50,10 @@ class Starts {
 };
 
 TEST(ChildQueue, GivesTheSameTraceAsTheCoreInThisProcess) {
-  const sim::Program program = any_program(6, "");
+  const sim::Program program = Definition::simulator(6, "");
   std::uint64_t crashes = 0;
   for (std::uint64_t seed = 0; seed < 8; ++seed) {
-    AnyQueue::use(maker_of<Queue>());
+    sys::use_class<Definition, Queue>();
     const sim::RunResult here = run(program, seed);
     use_command(shipped);
     const sim::RunResult there = run(program, seed);
@@ -67,7 +67,7 @@ TEST(ChildQueue, GivesTheSameTraceAsTheCoreInThisProcess) {
 TEST(ChildQueue, OneProcessServesManyRuns) {
   const Starts starts;
   use_command(starts.command());
-  const sim::Program program = any_program(5, "");
+  const sim::Program program = Definition::simulator(5, "");
   for (std::uint64_t seed = 0; seed < 3; ++seed) run(program, seed);
   EXPECT_EQ(starts.count(), 1U);
 }
@@ -75,7 +75,7 @@ TEST(ChildQueue, OneProcessServesManyRuns) {
 TEST(ChildQueue, ACrashOfTheBrokerEndsTheProcess) {
   const Starts starts;
   use_command(starts.command());
-  const sim::Program program = any_program(6, "");
+  const sim::Program program = Definition::simulator(6, "");
   std::uint64_t seed = 0;
   while (run(program, seed).crashes == 0) ++seed;
   const std::uint64_t before = starts.count();
@@ -86,7 +86,7 @@ TEST(ChildQueue, ACrashOfTheBrokerEndsTheProcess) {
 /// Runs seed 0 with a core that answers every line with `answer`.
 void answer_with(const std::string& answer) {
   use_command("while read line; do echo '" + answer + "'; done");
-  run(any_program(5, ""), 0);
+  run(Definition::simulator(5, ""), 0);
 }
 
 std::string ready(const std::string& replies, const std::string& more = "") {
@@ -118,16 +118,16 @@ TEST(ChildQueueDeathTest, SaysWhatTheCoreWasToldAndAnswered) {
 TEST(ChildQueueDeathTest, EndsTheProgramWhenTheCoreDies) {
   const auto run_dying = [] {
     use_command("read line; echo '" + ready("[]") + "'; exit 5");
-    run(any_program(5, ""), 0);
+    run(Definition::simulator(5, ""), 0);
   };
   EXPECT_EXIT(run_dying(), testing::ExitedWithCode(3), "exited with status 5");
 }
 
 TEST(ChildQueueDeathTest, EndsTheProgramWhenTheCoreIsSilent) {
   const auto run_silent = [] {
-    AnyQueue::use(
-        child_maker({{.command = "cat > /dev/null", .answer_limit = std::chrono::seconds(1)}}));
-    run(any_program(5, ""), 0);
+    sys::use_process<Definition>(
+        {.command = "cat > /dev/null", .answer_limit = std::chrono::seconds(1)});
+    run(Definition::simulator(5, ""), 0);
   };
   EXPECT_EXIT(run_silent(), testing::ExitedWithCode(3), "did not respond within 1 s");
 }
@@ -140,7 +140,8 @@ TEST(ChildQueue, ACampaignEndsWithTheFirstCoreThatFails) {
   for (std::string& word : words) argv.push_back(word.data());
   testing::internal::CaptureStdout();
   testing::internal::CaptureStderr();
-  const int code = sim::run_program(any_program(5, ""), static_cast<int>(argv.size()), argv.data());
+  const int code =
+      sim::run_program(Definition::simulator(5, ""), static_cast<int>(argv.size()), argv.data());
   const std::string errors = testing::internal::GetCapturedStderr();
   testing::internal::GetCapturedStdout();
   EXPECT_EQ(code, sim::core_failed);

@@ -15,9 +15,9 @@
 #include <utility>
 #include <vector>
 
-#include "any_queue.hpp"
 #include "client.hpp"
 #include "sim/system.hpp"
+#include "system.hpp"
 
 namespace queue {
 

@@ -9,9 +9,10 @@
 #include <set>
 #include <string>
 
-#include "any_program.hpp"
 #include "core/overloaded.hpp"
 #include "queue.hpp"
+#include "sim/program.hpp"
+#include "system.hpp"
 
 namespace queue {
 namespace {
@@ -33,7 +34,7 @@ enum class Bug {
   nack_answered_as_ack,    // by what only an ack of many tasks is told
 };
 
-class Tampered final : public AnyCore {
+class Tampered final : public core::AnyCore<Protocol, View> {
  public:
   Tampered(Bug bug, Config config, std::uint64_t seed)
       : bug_(bug), inner_(changed(bug, config), seed) {}
@@ -169,10 +170,10 @@ class Tampered final : public AnyCore {
 };
 
 /// The names of what is found when the broker has this core.
-std::set<std::string> broken_by(const CoreMaker& maker, std::uint32_t judged) {
+std::set<std::string> broken_by(const AnyQueue::Maker& maker, std::uint32_t judged) {
   constexpr std::uint64_t seeds = 10;
   AnyQueue::use(maker);
-  const sim::Program program = any_program(judged, "");
+  const sim::Program program = Definition::simulator(judged, "");
   std::set<std::string> broken;
   for (std::uint64_t seed = 0; seed < seeds; ++seed) {
     const auto result = program.run(*program.draw_plan(seed, {}), nullptr, sim::Hashing::without);
@@ -194,7 +195,9 @@ std::set<std::string> broken_by(Bug bug, std::uint32_t judged = 5) {
 using Names = std::set<std::string>;
 
 // More seeds are run by `./lab test sim`.
-TEST(Promises, TheShippedCoreKeepsAllSix) { EXPECT_EQ(broken_by(maker_of<Queue>(), 6), Names{}); }
+TEST(Promises, TheShippedCoreKeepsAllSix) {
+  EXPECT_EQ(broken_by(AnyQueue::maker_of<Queue>(), 6), Names{});
+}
 
 TEST(Promises, NothingBreaksThemWhereNothingIsWrong) {
   EXPECT_EQ(broken_by(Bug::none, 6), Names{});
@@ -254,7 +257,7 @@ TEST(Promises, AnAnswerToAnotherQuestionBreaksTheContractAlone) {
 }
 
 TEST(Promises, AreNotCountedByASetting) {
-  const sim::Program program = any_program(3, "");
+  const sim::Program program = Definition::simulator(3, "");
   EXPECT_TRUE(program.draw_plan(0, {}));
   EXPECT_FALSE(program.draw_plan(0, {{"promises", "2"}}));
 }

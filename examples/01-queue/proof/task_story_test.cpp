@@ -11,9 +11,10 @@
 #include <utility>
 #include <vector>
 
-#include "any_program.hpp"
-#include "any_queue.hpp"
 #include "queue.hpp"
+#include "sim/program.hpp"
+#include "system.hpp"
+#include "system/cores.hpp"
 
 namespace queue {
 namespace {
@@ -330,9 +331,9 @@ TEST(TaskStory, SaysThatTheRunHasNoSuchTask) {
 
 class StoryOfARun : public testing::Test {
  protected:
-  StoryOfARun() { AnyQueue::use(maker_of<Queue>()); }
+  StoryOfARun() { sys::use_class<Definition, Queue>(); }
 
-  sim::Program program_ = any_program(6, "");
+  sim::Program program_ = Definition::simulator(6, "");
 };
 
 TEST_F(StoryOfARun, DoesNotChangeTheRun) {

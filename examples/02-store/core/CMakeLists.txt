@@ -5,3 +5,4 @@ lab_core(store_core
           health.cpp store_digest.cpp store_invariants.cpp
   USES core wire)
 target_link_libraries(store_core PUBLIC store_client)
+lab_definition(store store_client)

@@ -7,15 +7,12 @@ lab_embed(store_http page/page.css page_files.hpp store::page_css)
 lab_embed(store_http page/page.js page_files.hpp store::page_js)
 lab_embed(store_http page/view.js page_files.hpp store::view_js)
 
-# A core of which nobody knows the inside; and one in a process of its own, in any language.
-add_library(store_any STATIC child_store.cpp)
-target_compile_options(store_any PRIVATE ${LAB_WARNINGS})
-target_link_libraries(store_any PUBLIC store_client child)
+# The node around any core.
 add_library(store_any_node STATIC any_node.cpp)
 target_compile_options(store_any_node PRIVATE ${LAB_WARNINGS})
 target_link_libraries(store_any_node PUBLIC store_any store_http)
 
-lab_program(store_node SOURCES node.cpp LINKS store_http store_any_node)
+lab_program(store_node SOURCES node.cpp LINKS store_http store_any_node store_child)
 set_target_properties(store_node PROPERTIES OUTPUT_NAME node)
 
 lab_program(store_partition SOURCES partition.cpp LINKS store_client)

@@ -5,13 +5,13 @@
 #include <utility>
 #include <variant>
 
-#include "any_store.hpp"
 #include "api/answer.hpp"
 #include "catch_up.hpp"
 #include "http.hpp"
 #include "messages_wire.hpp"
 #include "net/json_object.hpp"
 #include "net/program.hpp"
+#include "system.hpp"
 
 namespace store {
 

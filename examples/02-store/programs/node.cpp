@@ -1,11 +1,12 @@
 // A node of the store: the core on real sockets and a real disk.
 #include "any_node.hpp"
-#include "any_store.hpp"
 #include "http.hpp"
 #include "members.hpp"
 #include "messages_wire.hpp"
 #include "net/program.hpp"
 #include "story.hpp"
+#include "system.hpp"
+#include "system/node_main.hpp"
 
 namespace {
 
@@ -50,8 +51,6 @@ int main(int argc, char** argv) {
             "1=127.0.0.1:4211,2=127.0.0.1:4212,... The cluster forms once all of them are running. "
             "Omit it to run a single node");
   add_store_flags(flags, config);
-  std::string core;
-  flags.add("--core", core, "Run this command as the core, exchanging lines of JSON with it");
   flags.check([&] {
     if (!flags.given("--port")) {
       options.http.port = static_cast<std::uint16_t>(4200 + options.node.value);
@@ -65,15 +64,12 @@ int main(int argc, char** argv) {
     if (flags.given("--peer-port")) options.peers->port = peer_port;
     return joined ? std::string() : joined.error();
   });
-  if (const auto ended = flags.parse(argc, argv)) return *ended;
-
   options.how_to_take_in = how_to_take_in;
-  net::start_log();
-  if (!core.empty()) {
-    net::log_info("the core is another process: " + core);
-    store::AnyStore::use(store::child_maker({{.command = core}}));
-    return store::run_any_node(config, options);
-  }
-  store::ToldStore::tell([](const std::string& line) { net::log_info(line); });
-  return net::run_node<store::ToldStore>(config, options, store::Api());
+
+  const auto run_shipped = [&] {
+    store::ToldStore::tell([](const std::string& line) { net::log_info(line); });
+    return net::run_node<store::ToldStore>(config, options, store::Api());
+  };
+  const auto run_any = [&] { return store::run_any_node(config, options); };
+  return sys::node_main<store::Definition>(flags, argc, argv, run_shipped, run_any);
 }

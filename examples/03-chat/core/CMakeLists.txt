@@ -3,3 +3,4 @@ lab_core(chat_core
   SOURCES rooms.cpp resets.cpp snapshot.cpp sessions.cpp copies.cpp deadlines.cpp client.cpp
     digest.cpp invariants.cpp
   USES core wire)
+lab_definition(chat chat_core)

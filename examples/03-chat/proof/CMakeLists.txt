@@ -3,21 +3,14 @@ lab_library(chat_proof SOURCES work.cpp promises.cpp LINKS chat_core sim)
 lab_program(chat_sim SOURCES chat_sim_main.cpp LINKS chat_proof)
 
 # Any core of the chat, judged by its promises alone: built once for all of them.
-lab_library(chat_any_sim SOURCES any_program.cpp LINKS chat_proof)
-
-# The stages: chat_1-broadcast_sim and so on. They are built on demand.
-foreach(stage IN ITEMS 1-broadcast 2-rooms-and-order 3-history)
-  add_executable(chat_${stage}_sim EXCLUDE_FROM_ALL any_stage_main.cpp ../stages/${stage}/chat.cpp)
-  target_include_directories(chat_${stage}_sim BEFORE PRIVATE ../stages/${stage})
-  target_compile_options(chat_${stage}_sim PRIVATE ${LAB_WARNINGS})
-  target_link_libraries(chat_${stage}_sim PRIVATE chat_any_sim)
-endforeach()
+lab_library(chat_any_sim SOURCES simulator.cpp LINKS chat_any chat_proof)
 
 if(LAB_SIM_ONLY)
   return()
 endif()
 
-lab_program(chat_promises SOURCES any_main.cpp LINKS chat_any_sim child)
+lab_any_core_simulator(chat chat.hpp Chat)
+lab_stage_simulators(chat chat Chat)
 
 lab_test(chat_messages_test SOURCES messages_test.cpp sessions_test.cpp rooms_test.cpp client_test.cpp
   LINKS chat_core wire_json)

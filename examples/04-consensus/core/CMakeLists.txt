@@ -7,6 +7,7 @@ lab_core(raft_core
   USES core wire)
 # Which state machine it replicates: the one that machine.hpp in this folder names.
 target_include_directories(raft_core PUBLIC machines/kv)
+lab_definition(raft raft_core)
 
 if(LAB_SIM_ONLY)
   return()

@@ -9,8 +9,7 @@ lab_embed(raft_http page/page.css page_files.hpp raft::page_css)
 lab_embed(raft_http page/page.js page_files.hpp raft::page_js)
 lab_embed(raft_http page/view.js page_files.hpp raft::view_js)
 
-# A core in another process, in any language, and the node around it.
-lab_library(raft_child SOURCES child_raft.cpp LINKS raft_core child)
+# The node around any core.
 lab_library(raft_any_node SOURCES any_node.cpp front_end.cpp observer.cpp LINKS raft_child raft_http)
 
 lab_program(raft_node SOURCES node.cpp LINKS raft_http raft_any_node)

@@ -5,7 +5,6 @@
 #include <variant>
 
 #include "api/answer.hpp"
-#include "child_raft.hpp"
 #include "front_end.hpp"
 #include "http.hpp"
 #include "messages_wire.hpp"
@@ -67,9 +66,7 @@ class AnyApi : public Api {
 
 }  // namespace
 
-int run_any_node(const std::string& core, const Config& config, const net::NodeOptions& options) {
-  net::log_info("the core is another process: " + core);
-  core::Any<Protocol>::use(child_maker({{.command = core}}));
+int run_any_node(const Config& config, const net::NodeOptions& options) {
   return net::run_node<FrontEnd>(config, options, AnyApi(config));
 }
 

@@ -2,14 +2,12 @@
 // http.hpp, but not what goes beyond Figure 2: sessions, membership changes, leadership transfer.
 #pragma once
 
-#include <string>
-
 #include "messages.hpp"
 #include "net/options.hpp"
 
 namespace raft {
 
-/// Serves until it is stopped, with the shell command `core` as its core. Returns the exit code.
-int run_any_node(const std::string& core, const Config& config, const net::NodeOptions& options);
+/// Serves until it is stopped, with the core selected for AnyRaft. Returns the exit code.
+int run_any_node(const Config& config, const net::NodeOptions& options);
 
 }  // namespace raft

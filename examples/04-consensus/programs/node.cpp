@@ -6,6 +6,8 @@
 #include "messages_wire.hpp"
 #include "net/program.hpp"
 #include "story.hpp"
+#include "system.hpp"
+#include "system/node_main.hpp"
 
 namespace {
 
@@ -74,12 +76,10 @@ int main(int argc, char** argv) {
              "Turn --data-dir into a new single-node cluster, then exit. Use this to restore a "
              "backup, or after losing a majority of the disks");
   add_raft_flags(flags, config);
-  std::string core;
-  flags.add("--core", core, "Run this command as the core, exchanging lines of JSON with it");
   flags.check([&] {
     const auto named = raft::peers_in(peers);
     if (!named) return "--peers: " + named.error();
-    if (!core.empty() && (alone || named->size() < 2)) {
+    if (flags.given("--core") && (alone || named->size() < 2)) {
       return std::string("--core needs two or more nodes in --peers, and excludes --go-on-alone");
     }
     const raft::Defaults defaults{!flags.given("--port"), !flags.given("--peer-port"),
@@ -87,17 +87,18 @@ int main(int argc, char** argv) {
     const auto agreed = raft::agree(*named, defaults, options, config);
     return agreed ? std::string() : agreed.error();
   });
-  if (const auto ended = flags.parse(argc, argv)) return *ended;
 
-  net::start_log();
-  if (!core.empty()) return raft::run_any_node(core, config, options);
-  if (alone) {
-    const auto done = raft::go_on_alone(config, options);
-    if (done)
-      net::log_info("this node is now a single-node cluster: start it without --go-on-alone");
-    return net::exit_code(done);
-  }
-  options.how_to_take_in = how_to_take_in;
-  raft::ToldRaft::tell([](const std::string& line) { net::log_info(line); });
-  return net::run_node<raft::ToldRaft>(config, options, raft::Api());
+  const auto run_shipped = [&] {
+    if (alone) {
+      const auto done = raft::go_on_alone(config, options);
+      if (done)
+        net::log_info("this node is now a single-node cluster: start it without --go-on-alone");
+      return net::exit_code(done);
+    }
+    options.how_to_take_in = how_to_take_in;
+    raft::ToldRaft::tell([](const std::string& line) { net::log_info(line); });
+    return net::run_node<raft::ToldRaft>(config, options, raft::Api());
+  };
+  const auto run_any = [&] { return raft::run_any_node(config, options); };
+  return sys::node_main<raft::Definition>(flags, argc, argv, run_shipped, run_any);
 }

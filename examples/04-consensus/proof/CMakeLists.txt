@@ -7,25 +7,18 @@ lab_program(raft_sim
           client_laws.cpp kv_history.cpp
   LINKS raft_narrator check)
 
+# Any core of the cluster, judged by its promises alone: built once for all of them.
+lab_library(raft_rules SOURCES rules.cpp rules_commit.cpp rules_log.cpp LINKS raft_narrator)
+lab_library(raft_any_sim
+  SOURCES simulator.cpp promises.cpp raft_sim.cpp kv_history.cpp scripted_cluster.cpp scripts.cpp
+  LINKS raft_any raft_rules check)
+
 if(LAB_SIM_ONLY)
   return()
 endif()
 
-# Any core of the cluster, judged by its promises alone: built once for all of them.
-lab_library(raft_rules SOURCES rules.cpp rules_commit.cpp rules_log.cpp LINKS raft_narrator)
-lab_library(raft_any_sim
-  SOURCES any_program.cpp promises.cpp raft_sim.cpp kv_history.cpp scripted_cluster.cpp scripts.cpp
-  LINKS raft_rules check)
-
-# The stages: raft_1-election_sim and so on. They are built on demand.
-foreach(stage IN ITEMS 1-election 2-log 3-disk)
-  add_executable(raft_${stage}_sim EXCLUDE_FROM_ALL any_stage_main.cpp ../stages/${stage}/node.cpp)
-  target_include_directories(raft_${stage}_sim BEFORE PRIVATE ../stages/${stage})
-  target_compile_options(raft_${stage}_sim PRIVATE ${LAB_WARNINGS})
-  target_link_libraries(raft_${stage}_sim PRIVATE raft_any_sim)
-endforeach()
-
-lab_program(raft_promises SOURCES any_main.cpp LINKS raft_child raft_any_sim)
+lab_any_core_simulator(raft)
+lab_stage_simulators(raft node Node)
 
 lab_test(raft_test SOURCES raft_test.cpp raft_snapshot_test.cpp raft_members_test.cpp kv_test.cpp
          operations_test.cpp LINKS raft_core)

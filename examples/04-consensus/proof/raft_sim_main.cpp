@@ -1,12 +1,13 @@
 // The simulator of the cluster: raft_sim sim|replay|hashes. See lib/sim/README.md.
 #include "client_wire.hpp"
 #include "messages_wire.hpp"
-#include "narrate_plan.hpp"
+#include "narrator.hpp"
 #include "raft_sim.hpp"
 #include "sim/main.hpp"
+#include "system/narrate.hpp"
 
 int main(int argc, char** argv) {
   sim::Program program = sim::program_of<raft::System>();
-  program.narrate = raft::narrate_plan<raft::System>;
+  program.narrate = sys::narrate<raft::System, raft::Narrator>;
   return sim::run_program(program, argc, argv);
 }

@@ -9,12 +9,12 @@
 #include <functional>
 #include <sstream>
 
-#include "any_program.hpp"
-#include "any_raft.hpp"
 #include "node.hpp"
 #include "raft.hpp"
 #include "rules.hpp"
 #include "sim/explain.hpp"
+#include "sim/program.hpp"
+#include "system.hpp"
 
 namespace raft {
 namespace {
@@ -117,7 +117,7 @@ Mistake replies(const Answer& wrong, const Answer& instead_of) {
 template <class C>
 std::string first_failure(std::uint64_t first, std::uint64_t last) {
   AnyRaft::use(AnyRaft::maker_of<C>());
-  const sim::Program program = any_program(5, {});
+  const sim::Program program = Definition::simulator(5, {});
   for (std::uint64_t seed = first; seed <= last; ++seed) {
     const sim::Plan plan = program.draw_plan(seed, {}).value();
     const sim::Failure failure = sim::find_and_shrink(program, plan, 3'600).value();

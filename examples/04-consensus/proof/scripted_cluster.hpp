@@ -12,11 +12,11 @@
 #include <string>
 #include <vector>
 
-#include "any_raft.hpp"
 #include "narrator.hpp"
 #include "promises.hpp"
 #include "sim/run_result.hpp"
 #include "sim/transcript.hpp"
+#include "system.hpp"
 
 namespace raft {
 

@@ -2,7 +2,7 @@
 // for a class named Queue, as a reader's own "queue.hpp" has it.
 #pragma once
 
-#include "any_queue.hpp"
+#include "system.hpp"
 
 namespace queue {
 

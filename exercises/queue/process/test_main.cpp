@@ -2,8 +2,9 @@
 // runs the core (src/reference/any-language.md).
 #include <cstdio>
 
-#include "child_queue.hpp"
 #include "gtest/gtest.h"
+#include "system.hpp"
+#include "system/cores.hpp"
 
 int main(int argc, char** argv) {
   testing::InitGoogleTest(&argc, argv);
@@ -11,6 +12,6 @@ int main(int argc, char** argv) {
     std::fprintf(stderr, "error: %s wants one command, which is a core\n", argv[0]);
     return 2;
   }
-  queue::AnyQueue::use(queue::child_maker({{.command = argv[1]}, false}));
+  sys::use_process<queue::Definition>({.command = argv[1]});
   return RUN_ALL_TESTS();
 }

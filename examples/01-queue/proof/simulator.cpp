@@ -1,10 +1,10 @@
-#include "any_program.hpp"
-
+// The simulator for any core, compiled once.
 #include <algorithm>
 
 #include "any_system.hpp"
 #include "client_wire.hpp"
-#include "sim/main.hpp"
+#include "system.hpp"
+#include "system/simulator.hpp"
 
 namespace queue {
 
@@ -20,12 +20,12 @@ std::expected<sim::Plan, std::string> draw_plan(std::uint64_t seed, const sim::S
 
 }  // namespace
 
-sim::Program any_program(std::uint32_t judged, std::string flags) {
-  AnySystem::judge(judged);
-  sim::Program program = sim::program_of<AnySystem>();
-  program.promises.assign(all_promises.begin(), all_promises.begin() + judged);
+const std::uint32_t Definition::promises = all_promises.size();
+
+sim::Program Definition::simulator(std::uint32_t checked, std::string flags) {
+  AnySystem::judge(checked);
+  sim::Program program = sys::simulator<AnySystem>(all_promises, checked, std::move(flags));
   program.draw_plan = draw_plan;
-  program.flags = std::move(flags);
   return program;
 }
 

@@ -1,15 +1,15 @@
-#include "any_program.hpp"
-
+// The simulator for any core, compiled once.
 #include <utility>
 
-#include "any_raft.hpp"
 #include "client_wire.hpp"
 #include "messages_wire.hpp"
-#include "narrate_plan.hpp"
+#include "narrator.hpp"
 #include "promises.hpp"
 #include "raft_sim.hpp"
 #include "scripts.hpp"
-#include "sim/main.hpp"
+#include "system.hpp"
+#include "system/narrate.hpp"
+#include "system/simulator.hpp"
 
 namespace raft {
 
@@ -59,12 +59,12 @@ struct AnySystem : System {
 
 }  // namespace
 
-sim::Program any_program(std::uint32_t judged, std::string flags) {
-  Promises::judge(judged);
-  sim::Program program = sim::program_of<AnySystem>();
-  program.promises.assign(all_promises.begin(), all_promises.begin() + judged);
-  program.flags = std::move(flags);
-  program.narrate = narrate_plan<AnySystem>;
+const std::uint32_t Definition::promises = all_promises.size();
+
+sim::Program Definition::simulator(std::uint32_t checked, std::string flags) {
+  Promises::judge(checked);
+  sim::Program program = sys::simulator<AnySystem>(all_promises, checked, std::move(flags));
+  program.narrate = sys::narrate<AnySystem, Narrator>;
   return with_scripts(program);
 }
 

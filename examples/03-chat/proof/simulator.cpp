@@ -1,11 +1,10 @@
-#include "any_program.hpp"
-
+// The simulator for any core, compiled once.
 #include <utility>
 
-#include "any_chat.hpp"
 #include "client_wire.hpp"
 #include "promises.hpp"
-#include "sim/main.hpp"
+#include "system.hpp"
+#include "system/simulator.hpp"
 #include "work.hpp"
 
 namespace chat {
@@ -25,12 +24,11 @@ struct AnySystem : Workload {
 
 }  // namespace
 
-sim::Program any_program(std::uint32_t judged, std::string flags) {
-  Promises::judge(judged);
-  sim::Program program = sim::program_of<AnySystem>();
-  program.promises.assign(all_promises.begin(), all_promises.begin() + judged);
-  program.flags = std::move(flags);
-  return program;
+const std::uint32_t Definition::promises = all_promises.size();
+
+sim::Program Definition::simulator(std::uint32_t checked, std::string flags) {
+  Promises::judge(checked);
+  return sys::simulator<AnySystem>(all_promises, checked, std::move(flags));
 }
 
 }  // namespace chat

@@ -2,12 +2,11 @@
 
 import json
 import os
-import re
 import subprocess
 import sys
 import tempfile
-import textwrap
 import threading
+import tomllib
 import unittest
 from pathlib import Path
 
@@ -18,12 +17,38 @@ from processes import free_port, wait_for
 LAB = ROOT / "lab"
 PROGRAM = ROOT / "build/release/tools/lab/lab"
 FAKE = Path(__file__).resolve().parent / "fake.py"
+SYSTEM_FILES = [ROOT / "tools/book/system.toml", *sorted(ROOT.glob("examples/*/system.toml"))]
 
 
 def other_ports() -> list[str]:
     """Flags of ./lab up that have every system of the course run where nobody else does."""
-    table = (ROOT / "tools/lab/systems.txt").read_text()
-    return [f"--port={name}={free_port()}" for name in re.findall(r"(?m)^system (\S+)", table)]
+    names = [tomllib.loads(file.read_text())["name"] for file in SYSTEM_FILES]
+    return [f"--port={name}={free_port()}" for name in names]
+
+
+def toml_keys(**keys) -> str:
+    return "".join(f"{key} = {json.dumps(value)}\n" for key, value in keys.items())
+
+
+def server(name: str, command: str, **keys) -> str:
+    return "[[server]]\n" + toml_keys(name=name, health="/health", command=command, **keys)
+
+
+def client(name: str, command: str) -> str:
+    return "[[client]]\n" + toml_keys(name=name, command=command)
+
+
+def system(name: str, *tables: str, port: int = 0, tries=(), **keys) -> str:
+    """The text of a system.toml."""
+    return toml_keys(name=name, port=port or free_port(), about="a test", **keys, **{"try": tries}) + "".join(tables)
+
+
+def write_systems(root: Path, *systems: str):
+    """FAKE in a command is the misbehaving program."""
+    for number, text in enumerate(systems):
+        folder = root / f"examples/{number:02}"
+        folder.mkdir(parents=True)
+        (folder / "system.toml").write_text(text.replace("FAKE", f"python3 -u {FAKE}"))
 
 
 def alive(pid: int) -> bool:
@@ -58,11 +83,10 @@ class LabTest(unittest.TestCase):
         self.state = Path(folder.name) / "state"
         self.environment = dict(os.environ, LAB_STATE=str(self.state), NO_COLOR="1")
 
-    def use_systems(self, text: str):
-        """Replaces the course's systems by these; FAKE in the text is the misbehaving program."""
-        file = self.state.parent / "systems.txt"
-        file.write_text(textwrap.dedent(text).replace("FAKE", f"python3 -u {FAKE}"))
-        self.environment["LAB_SYSTEMS"] = str(file)
+    def use_systems(self, *systems: str):
+        """Replaces the course's systems with these."""
+        self.environment["LAB_SYSTEMS"] = tempfile.mkdtemp(dir=self.state.parent)
+        write_systems(Path(self.environment["LAB_SYSTEMS"]), *systems)
         self.addCleanup(self.lab, "down")
 
     def lab(self, *arguments, cwd=ROOT) -> subprocess.CompletedProcess:

@@ -46,7 +46,8 @@ class Machine(unittest.TestCase):
         folder = tempfile.TemporaryDirectory()
         self.addCleanup(folder.cleanup)
         self.root = Path(folder.name) / "a folder" / "course"
-        for part in ["lab", "tools/setup", "tools/lab/systems.txt", "tools/lab/parts.txt"]:
+        systems = [file.relative_to(ROOT) for file in ROOT.glob("examples/*/system*.toml")]
+        for part in ["lab", "tools/setup", "tools/book/system.toml", *systems, "tools/lab/parts.txt"]:
             target = self.root / part
             target.parent.mkdir(parents=True, exist_ok=True)
             (shutil.copytree if (ROOT / part).is_dir() else shutil.copy)(ROOT / part, target)

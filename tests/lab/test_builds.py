@@ -5,12 +5,11 @@ import os
 import shutil
 import subprocess
 import tempfile
-import textwrap
 import time
 import unittest
 from pathlib import Path
 
-from labtest import PROGRAM, ROOT, alive, free_port, wait_for
+from labtest import PROGRAM, ROOT, alive, client, system, wait_for, write_systems
 
 # To build NAME takes until NAME.may is there, or the test is over, and fails when NAME.wrong is there.
 NINJA = """
@@ -23,14 +22,6 @@ build one: program
 build two: program
 build sim_one: program
 build judge: program
-"""
-SYSTEMS = """
-system first {} with a program
-client one {{build}}/one
-simulator sim_one
-soon judge
-system second {} with another
-client two {{build}}/two
 """
 
 
@@ -45,9 +36,11 @@ class Builds(unittest.TestCase):
         for name in ("alone", "build.sh", "say.sh"):
             (self.root / "tools/setup").mkdir(parents=True, exist_ok=True)
             shutil.copy(ROOT / "tools/setup" / name, self.root / "tools/setup")
-        (self.root / "tools/lab").mkdir()
-        systems = SYSTEMS.format(free_port(), free_port())
-        (self.root / "tools/lab/systems.txt").write_text(textwrap.dedent(systems))
+        write_systems(
+            self.root,
+            system("first", client("one", "{build}/one"), simulator="sim_one", build_ahead=["judge"]),
+            system("second", client("two", "{build}/two")),
+        )
         self.environment = dict(os.environ, LAB_ROOT=str(self.root), NO_COLOR="1")
         self.environment.pop("LAB_STATE", None)
         self.addCleanup(self.lab, "down")
@@ -170,3 +163,15 @@ class Builds(unittest.TestCase):
         line = running.stderr.readline()
         self.assertIn("building sim_one: ", line)
         self.may("sim_one")
+
+    def test_a_prebuilt_release_runs_what_it_has_and_builds_nothing(self):
+        self.may("one", "two", "sim_one", "judge")
+        (self.build / "PREBUILT").touch()
+        (self.build / "one").write_text("#!/bin/sh\nexec sleep 3600\n")
+        (self.build / "one").chmod(0o755)
+        self.assertEqual(self.lab("up", "first", "-d")[0], 0)
+        for command in ("up second -d", "sim first", "hunt first --diff x", "mutants first", "bench net"):
+            status, shown = self.lab(*command.split())
+            self.assertEqual(status, 1, shown)
+            self.assertIn("needs a source checkout with a compiler", shown)
+        self.assertEqual(list(self.build.glob("*.begun")), [])

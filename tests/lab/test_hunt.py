@@ -46,7 +46,7 @@ FILES = {
           return last - first + 1 < 1000 ? 0 : 2;  // 2: a kind of fault was rare
         }
     """,
-    "tools/lab/systems.txt": "system queue 4100 small\nsimulator queue_sim\n",
+    "examples/queue/system.toml": 'name = "queue"\nport = 4100\nabout = "small"\nsimulator = "queue_sim"\n',
 }
 
 HEAD = (

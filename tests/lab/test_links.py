@@ -1,19 +1,21 @@
 """./lab partition, isolate, delay and heal, on processes that take orders as nodes do."""
 
-from labtest import LabTest, free_port, wait_for
+from labtest import LabTest, client, system, wait_for
 
 
 class Links(LabTest):
     def setUp(self):
         super().setUp()
-        self.use_systems(f"""
-            system cluster {free_port()} four nodes
-            client node-1 FAKE node {{data}} polite {{peers}}
-            client node-2 FAKE node {{data}} polite {{peers}}
-            client node-3 FAKE node {{data}} polite {{peers}}
-            client node-4 FAKE node {{data}} polite {{peers}}
-            client reader FAKE talk
-        """)
+        self.use_systems(
+            system(
+                "cluster",
+                client("node-1", "FAKE node {data} polite {peers}"),
+                client("node-2", "FAKE node {data} polite {peers}"),
+                client("node-3", "FAKE node {data} polite {peers}"),
+                client("node-4", "FAKE node {data} polite {peers}"),
+                client("reader", "FAKE talk"),
+            ),
+        )
         self.lab_ok("up", "cluster", "-d")
         self.wait_for_nodes(1, 2, 3, 4)
 
@@ -114,14 +116,18 @@ class TwoClusters(LabTest):
 
     def setUp(self):
         super().setUp()
-        self.use_systems(f"""
-            system store {free_port()} two nodes
-            client store-1 FAKE node {{data}} polite {{peers}}
-            client store-2 FAKE node {{data}} polite {{peers}}
-            system votes {free_port()} two more
-            client node-1 FAKE node {{data}} polite {{peers}}
-            client node-2 FAKE node {{data}} polite {{peers}}
-        """)
+        self.use_systems(
+            system(
+                "store",
+                client("store-1", "FAKE node {data} polite {peers}"),
+                client("store-2", "FAKE node {data} polite {peers}"),
+            ),
+            system(
+                "votes",
+                client("node-1", "FAKE node {data} polite {peers}"),
+                client("node-2", "FAKE node {data} polite {peers}"),
+            ),
+        )
         self.lab_ok("up", "-d")
         for node in ("store/store-1", "store/store-2", "votes/node-1", "votes/node-2"):
             wait_for((self.state / "data" / node / "control").exists, "the sockets of the nodes")
@@ -141,9 +147,7 @@ class TwoClusters(LabTest):
 
 class NodesThatDoNotObey(LabTest):
     def up(self, *nodes):
-        lines = [f"client {name} FAKE {words} {{peers}}" for name, words in nodes]
-        head = f"system cluster {free_port()} nodes of several kinds"
-        self.use_systems("\n".join([head, *lines]))
+        self.use_systems(system("cluster", *(client(name, f"FAKE {words} {{peers}}") for name, words in nodes)))
         self.lab_ok("up", "cluster", "-d")
         sockets = [
             self.state / f"data/cluster/{name}/control"
@@ -178,7 +182,7 @@ class NodesThatDoNotObey(LabTest):
         self.assertIn("./lab restart node-1", self.refused("heal"))
 
     def test_a_system_without_nodes_has_no_links_to_cut(self):
-        self.use_systems(f"system pair {free_port()} two\nclient one FAKE talk\nclient node-1 FAKE talk")
+        self.use_systems(system("pair", client("one", "FAKE talk"), client("node-1", "FAKE talk")))
         self.lab_ok("up", "-d")
         for arguments in [("partition", "1"), ("isolate", "1"), ("delay", "1", "2", "5"), ("heal",)]:
             self.assertIn("./lab up consensus", self.refused(*arguments))

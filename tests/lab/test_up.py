@@ -6,7 +6,7 @@ import signal
 import socket
 import subprocess
 
-from labtest import LAB, ROOT, LabTest, alive, free_port, wait_for
+from labtest import LAB, ROOT, LabTest, alive, client, free_port, server, system, wait_for
 
 
 class Up(LabTest):
@@ -15,27 +15,21 @@ class Up(LabTest):
         self.port = free_port()
         doomed = self.state.parent / "doomed.sh"  # a shell is quick to start, and so to die
         doomed.write_text("echo the reason why it died; exit 3")
-        self.use_systems(f"""
-            system web {self.port} a server and two clients
-            server front / FAKE serve {{port}}
-            client one FAKE talk
-            client two FAKE talk
-            system doomed {free_port()} ends at its start
-            client steady FAKE talk
-            client doomed sh {doomed}
-            system stubborn {free_port()} does not end when asked
-            client stubborn FAKE stubborn
-            system flood {free_port()} says much
-            client flood FAKE flood 20000
-            system talkers {free_port()} say hello
-            client first FAKE hello
-            client second FAKE hello
-            system hostile {free_port()} plays with the terminal
-            client hostile FAKE hostile
-            system prices {free_port()} writes one long line
-            client prices FAKE prices 3000
-            later store sessions 3 to 5
-        """)
+        self.use_systems(
+            system(
+                "web",
+                server("front", "FAKE serve {port}"),
+                client("one", "FAKE talk"),
+                client("two", "FAKE talk"),
+                port=self.port,
+            ),
+            system("doomed", client("steady", "FAKE talk"), client("doomed", f"sh {doomed}")),
+            system("stubborn", client("stubborn", "FAKE stubborn")),
+            system("flood", client("flood", "FAKE flood 20000")),
+            system("talkers", client("first", "FAKE hello"), client("second", "FAKE hello")),
+            system("hostile", client("hostile", "FAKE hostile")),
+            system("prices", client("prices", "FAKE prices 3000")),
+        )
 
     def test_starts_what_is_named_and_tells_where_it_runs(self):
         shown = self.lab_ok("up", "web", "-d")
@@ -117,24 +111,20 @@ class Up(LabTest):
         self.assertEqual(list(self.pids()), ["front", "one", "two"])
 
     def test_an_extra_system_is_started_only_by_its_name(self):
-        self.use_systems(f"""
-            system talker {free_port()} says hello
-            client usual FAKE hello
-            extra more {free_port()} says hello, too
-            client unusual FAKE hello
-        """)
+        self.use_systems(
+            system("talker", client("usual", "FAKE hello")),
+            system("more", client("unusual", "FAKE hello"), only_by_name=True),
+        )
         self.lab_ok("up", "-d")
         self.assertEqual(list(self.pids()), ["usual"])
         self.lab_ok("up", "more", "-d")
         self.assertEqual(list(self.pids()), ["usual", "unusual"])
 
     def test_fresh_moves_old_data_aside_and_says_where(self):
-        self.use_systems(f"""
-            system keeper {free_port()} keeps things
-            client keeper FAKE keep {{data}}
-            system other {free_port()} keeps things, too
-            client other FAKE keep {{data}}
-        """)
+        self.use_systems(
+            system("keeper", client("keeper", "FAKE keep {data}")),
+            system("other", client("other", "FAKE keep {data}")),
+        )
         kept = self.state / "data/keeper/keeper/kept"
         for starts in (1, 2):
             self.lab_ok("up", "-d")
@@ -269,10 +259,7 @@ class Up(LabTest):
         shown = wait_for(lambda: self.lab_ok("logs", "prices"), "the long line")
         self.assertEqual(set(shown), {"€", "\n"})
 
-    def test_unknown_and_coming_systems_are_told_apart(self):
-        coming = self.lab("up", "store")
-        self.assertEqual(coming.returncode, 1)
-        self.assertIn("comes later in the course", coming.stderr)
+    def test_an_unknown_system_is_a_usage_error(self):
         self.assertEqual(self.lab("up", "nonsense").returncode, 2)
 
 
@@ -285,22 +272,25 @@ class Cluster(LabTest):
         folder = self.state.parent
         for name in ("a", "b", "c"):
             self.tell(name, "leader" if name == "a" else "follower", 1, 7)
-        self.use_systems(f"""
-            system trio {self.port} three servers
-            server a /health FAKE serve {{port}} {folder}/a
-            server b +1/health FAKE serve {{port+1}} {folder}/b
-            server c +2/health FAKE serve {{port+2}} {folder}/c
-            client guest FAKE talk {{port+11}}
-            leader /cluster
-            try {{port+2}} is the last
-        """)
+        self.use_systems(
+            system(
+                "trio",
+                server("a", f"FAKE serve {{port}} {folder}/a"),
+                server("b", f"FAKE serve {{port+1}} {folder}/b", port_offset=1),
+                server("c", f"FAKE serve {{port+2}} {folder}/c", port_offset=2),
+                client("guest", "FAKE talk {port+11}"),
+                port=self.port,
+                leader="/cluster",
+                tries=["{port+2} is the last"],
+            ),
+        )
 
     def tell(self, name: str, role: str, term: int, commit_index: int):
         members = [{"id": 1, "role": "voter", "address": "127.0.0.1:1"}]
         view = {"id": 1, "role": role, "term": term, "commit_index": commit_index}
         if role == "follower":
             view["leader"] = 1
-        text = json.dumps({**view, "members": members}, separators=(",", ":"))
+        text = json.dumps({"members": members, **view}, indent=1)  # a nested "role" comes first
         (self.state.parent / name).write_text(text)
 
     def test_each_server_has_its_port(self):
@@ -321,10 +311,10 @@ class Cluster(LabTest):
 
     def test_ports_that_cannot_be_are_refused(self):
         for wrong in ("{port+}", "{port-1}", "{port+1", "{port+70000}", "{port+x}", "{ports}"):
-            self.use_systems(f"system one {self.port} x\nclient a FAKE talk {wrong}")
+            self.use_systems(system("one", client("a", f"FAKE talk {wrong}")))
             refused = self.lab("up", "-d")
             self.assertEqual(refused.returncode, 1, wrong)
-            self.assertIn("not understood", refused.stderr)
+            self.assertIn("invalid port", refused.stderr)
 
     def test_status_tells_who_leads_and_who_is_behind(self):
         self.lab_ok("up", "-d")
@@ -380,15 +370,16 @@ class Cluster(LabTest):
 
     def test_each_of_two_clusters_has_its_leader(self):
         folder = self.state.parent
-        self.use_systems(f"""
-            system store {self.port} two servers
-            server s-1 /health FAKE serve {{port}} {folder}/a
-            server s-2 +1/health FAKE serve {{port+1}} {folder}/b
-            leader /cluster
-            system votes {self.port + 20} one server
-            server v /health FAKE serve {{port}} {folder}/c
-            leader /cluster
-        """)
+        self.use_systems(
+            system(
+                "store",
+                server("s-1", f"FAKE serve {{port}} {folder}/a"),
+                server("s-2", f"FAKE serve {{port+1}} {folder}/b", port_offset=1),
+                port=self.port,
+                leader="/cluster",
+            ),
+            system("votes", server("v", f"FAKE serve {{port}} {folder}/c"), port=self.port + 20, leader="/cluster"),
+        )
         self.tell("c", "leader", 1, 1)
         self.lab_ok("up", "-d")
         self.assertIn("v is paused", self.lab_ok("pause", "leader"))
@@ -399,12 +390,15 @@ class Cluster(LabTest):
         self.assertIn("s-1 is killed", self.lab_ok("kill", "leader"))
 
     def test_a_process_that_is_called_leader_is_meant_by_its_name(self):
-        self.use_systems(f"""
-            system web {self.port} a server and a client
-            server front / FAKE serve {{port}} {self.state.parent}/a
-            client leader FAKE talk
-            leader /cluster
-        """)
+        self.use_systems(
+            system(
+                "web",
+                server("front", f"FAKE serve {{port}} {self.state.parent}/a"),
+                client("leader", "FAKE talk"),
+                port=self.port,
+                leader="/cluster",
+            ),
+        )
         self.tell("a", "leader", 3, 7)
         self.lab_ok("up", "-d")
         self.lab_ok("kill", "leader")
@@ -417,11 +411,9 @@ class Deaths(LabTest):
 
     def setUp(self):
         super().setUp()
-        self.use_systems(f"""
-            system web {free_port()} a server and a client
-            server front / FAKE serve {{port}}
-            client one FAKE talk
-        """)
+        self.use_systems(
+            system("web", server("front", "FAKE serve {port}"), client("one", "FAKE talk")),
+        )
 
     def test_ctrl_c_stops_everything_cleanly(self):
         running = self.in_foreground("web")

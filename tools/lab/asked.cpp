@@ -36,7 +36,7 @@ std::vector<std::string> list_in(const std::string& word) {
 std::expected<Systems, Problem> asked_systems(const Paths& paths, const UpOptions& options) {
   const auto moved = parse_ports(options.ports);
   if (!moved) return std::unexpected(moved.error());
-  const auto catalog = read_catalog(paths, *moved);
+  const auto catalog = read_catalog(paths, *moved, options.variant);
   if (!catalog) return std::unexpected(catalog.error());
   auto systems = choose(*catalog, options.systems);
   if (!systems) return systems;
@@ -47,15 +47,8 @@ std::expected<Systems, Problem> asked_systems(const Paths& paths, const UpOption
   }
   if (const auto distinct = check_distinct(*systems); !distinct)
     return std::unexpected(distinct.error());
-  if (options.core.empty() && options.mine.empty()) return systems;
-  const std::string flag = options.mine.empty() ? "--core" : "--mine";
-  if (const auto may = may_have_core(*catalog, *systems, flag); !may)
-    return std::unexpected(may.error());
-  if (options.mine.empty()) {
-    use_core(systems->front(), options.core, options.folder);
-  } else {
-    use_program(systems->front(), options.program, options.mine);
-  }
+  if (const auto supported = check_variant(*catalog, *systems, options.variant); !supported)
+    return std::unexpected(supported.error());
   return systems;
 }
 
@@ -63,20 +56,17 @@ std::vector<std::string> pack_options(const UpOptions& options) {
   return {"up",
           pack(options.systems),
           pack(options.ports),
-          options.core,
-          options.folder.string(),
-          options.mine,
-          pack(options.program)};
+          options.variant.core,
+          options.variant.folder.string(),
+          options.variant.mine,
+          options.variant.engine};
 }
 
 std::optional<UpOptions> unpack_options(const std::vector<std::string>& words) {
   if (words.size() != 7) return std::nullopt;
   return UpOptions{.systems = list_in(words[1]),
                    .ports = list_in(words[2]),
-                   .core = words[3],
-                   .folder = words[4],
-                   .mine = words[5],
-                   .program = list_in(words[6])};
+                   .variant = {words[3], words[4], words[5], words[6]}};
 }
 
 }  // namespace lab

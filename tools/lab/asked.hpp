@@ -17,10 +17,7 @@ namespace lab {
 struct UpOptions {
   std::vector<std::string> systems;  // empty: all but those that want their name
   std::vector<std::string> ports;    // NAME=PORT
-  std::string core;                  // a command; empty: the system's own
-  std::filesystem::path folder;      // where that command runs
-  std::string mine;                  // the core is that of my/NAME; empty: it is not
-  std::vector<std::string> program;  // that core's program, once it is built
+  Variant variant;
   bool detach = false;
   bool fresh = false;  // what the systems have stored is moved aside
 };

@@ -1,7 +1,6 @@
 #pragma once
 
-// The systems of the course and their processes, read from tools/lab/systems.txt (its head explains
-// the lines).
+// The course's systems and their processes, from each one's system.toml.
 
 #include <cstdint>
 #include <expected>
@@ -26,7 +25,9 @@ struct ProcessSpec {
   std::string health_path;  // servers: what answers below 500 once it is ready
   std::uint32_t node = 0;   // its number among the system's {peers}; 0: it is none of them
   std::vector<std::string> command;
-  std::filesystem::path data;  // its data folder
+  std::filesystem::path data;     // its data folder
+  std::uint16_t port_offset = 0;  // servers: from the system's port
+  bool skip_with_mine = false;
 };
 
 struct SystemSpec {
@@ -35,29 +36,38 @@ struct SystemSpec {
   std::uint16_t port = 0;
   std::string about;
   bool only_by_name = false;      // `./lab up` alone leaves it out
-  bool any_page = false;          // its dashboard works with any core
   std::set<std::uint16_t> ports;  // all that its servers listen on
   std::vector<ProcessSpec> processes;
   std::vector<std::string> tries;     // what a reader may try next
   std::string leader;                 // where its servers say who leads; empty: nobody does
   std::vector<std::string> programs;  // what its processes run, below a build folder
   std::vector<std::string> soon;      // what its sessions need soon after, as targets of the build
-  std::string variant;                // "--core X" or "--mine X"; empty: the system's own core
+  std::string variant;                // Variant::flag()
+  std::string simulator;              // a path below a build folder; empty: it has none
+  std::string any_core_simulator;     // the same for --core; empty: the system takes no other core
+  std::vector<std::string> engines;
 };
 
 struct Catalog {
   std::vector<SystemSpec> systems;
-  std::map<std::string, std::string> later;         // system -> where in the course it comes
-  std::map<std::string, std::string> simulators;    // system -> a path below a build folder
-  std::map<std::string, std::string> any_cores;     // the same for a core that may be any
-  std::map<std::string, std::string> judged_cores;  // the same, but the system's servers take none
 };
 
 using Ports = std::map<std::string, std::uint16_t>;  // by system
 
-// Reads the catalog and replaces {root}, {build}, {data}, {port}, {port+N} and {peers} in it. Ports
-// of `moved` win.
-std::expected<Catalog, Problem> read_catalog(const Paths& paths, const Ports& moved);
+// What runs in place of a system's own core. Each variant has its own data folders.
+struct Variant {
+  std::string core;              // a shell command
+  std::filesystem::path folder;  // where that command runs
+  std::string mine;              // the exercise that `core` is built from
+  std::string engine;
+
+  // "--core 'X'", "--mine X" or "--engine X"; empty for the system's own core.
+  std::string flag() const;
+};
+
+// Reads the catalog and expands its placeholders. The ports in `moved` override the declared ones.
+std::expected<Catalog, Problem> read_catalog(const Paths& paths, const Ports& moved,
+                                             const Variant& variant = {});
 
 // The systems of these names, in the catalog's order; without a name all but those that want one.
 std::expected<std::vector<SystemSpec>, Problem> choose(const Catalog& catalog,
@@ -68,21 +78,13 @@ enum class CoreKind { own, any };
 std::expected<std::string, Problem> simulator_of(const Paths& paths, const std::string& system,
                                                  CoreKind core = CoreKind::own);
 
-// Whether these are one system whose core may be the reader's, as `flag` asks for.
-std::expected<void, Problem> may_have_core(const Catalog& catalog,
+// A variant needs exactly one system, which must support it.
+std::expected<void, Problem> check_variant(const Catalog& catalog,
                                            const std::vector<SystemSpec>& systems,
-                                           const std::string& flag);
+                                           const Variant& variant);
 
 // What this SystemSpec::variant appends to the name of a server's data folder.
 std::string data_suffix(const std::string& variant);
-
-// Has the system run COMMAND as its core, from this folder, with a data folder of its own.
-void use_core(SystemSpec& system, const std::string& command, const std::filesystem::path& folder);
-
-// Has the system's servers be another program: its path, and what comes before their flags. `name`
-// tells its data folder.
-void use_program(SystemSpec& system, const std::vector<std::string>& program,
-                 const std::string& name);
 
 // NAME=PORT as given to --port. Ports below 1024 are refused: they want root.
 std::expected<Ports, Problem> parse_ports(const std::vector<std::string>& settings);

@@ -5,6 +5,7 @@
 #include <chrono>
 
 #include "catalog.hpp"
+#include "json_fields.hpp"
 #include "ports.hpp"
 
 namespace lab {
@@ -13,35 +14,17 @@ namespace {
 
 constexpr std::chrono::milliseconds patience{300};
 
-// What stands behind `"name":`, up to the end of the text. The first of that name is the node's
-// own.
-std::string_view behind(std::string_view json, const std::string& name) {
-  const std::string member = "\"" + name + "\":";
-  const std::size_t at = json.find(member);
-  return at == std::string_view::npos ? std::string_view() : json.substr(at + member.size());
-}
-
-std::optional<std::uint64_t> number_in(std::string_view json, const std::string& name) {
-  const std::string_view text = behind(json, name);
-  std::uint64_t number = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (error != std::errc()) return std::nullopt;
-  return number;
-}
-
 std::optional<NodeView> view_in(std::string_view json) {
-  const std::string_view role = behind(json, "role");
-  const std::string counts = number_in(json, "term") ? "term" : "epoch";
-  const auto term = number_in(json, counts);
-  if (!role.starts_with('"') || !term) return std::nullopt;
-  const std::size_t end = role.find('"', 1);
-  if (end == std::string_view::npos) return std::nullopt;
-  NodeView view{.role = std::string(role.substr(1, end - 1)),
-                .counts = counts,
-                .term = *term,
-                .commit_index = number_in(json, "commit_index")};
-  view.knows_leader = view.role == "leader" || number_in(json, "leader").has_value();
-  return view;
+  const JsonFields fields(json);
+  const auto role = fields.text("role");
+  const std::string counts = fields.number("term") ? "term" : "epoch";
+  const auto term = fields.number(counts);
+  if (!role || !term) return std::nullopt;
+  return NodeView{.role = *role,
+                  .counts = counts,
+                  .term = *term,
+                  .commit_index = fields.number("commit_index"),
+                  .knows_leader = *role == "leader" || fields.number("leader").has_value()};
 }
 
 std::uint16_t port_of(const std::string& address) {

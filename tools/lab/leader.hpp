@@ -37,7 +37,7 @@ NodeViews ask_nodes(const Paths& paths, const RunRecord& record);
 std::optional<std::string> leader_of(const std::string& system, const RunRecord& record,
                                      const NodeViews& views);
 
-// The process that is meant: `leader` and SYSTEM-leader are those that lead (systems.txt tells
+// The process that is meant: `leader` and SYSTEM-leader are those that lead (README.md tells
 // which system's), any other name is itself, whether or not there is such a process.
 std::expected<std::string, Problem> process_named(const Paths& paths, const RunRecord& record,
                                                   const std::string& name);

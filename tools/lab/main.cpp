@@ -20,7 +20,6 @@ struct Asked {
   UpOptions up;
   TestOptions test;
   HuntOptions hunt;
-  MutantOptions mutants;
   DelayOptions delay;
   BookOptions book;
   LogOptions logs;
@@ -38,12 +37,15 @@ void add_running(CLI::App& app, Asked& asked) {
   up_command
       ->add_option("--port", asked.up.ports, "NAME=PORT, for example book=3100; may be repeated")
       ->allow_extra_args(false);
-  CLI::Option* core = up_command->add_option(
-      "--core", asked.up.core,
-      "of queue, store or consensus alone: run this command as the core of its servers");
-  up_command
-      ->add_option("--mine", asked.up.mine, "of one system alone: the core is yours in my/NAME")
-      ->excludes(core);
+  Variant& variant = asked.up.variant;
+  CLI::Option* core =
+      up_command->add_option("--core", variant.core, "run this command as the core of one system");
+  CLI::Option* mine =
+      up_command->add_option("--mine", variant.mine, "run your core from my/NAME in one system")
+          ->excludes(core);
+  up_command->add_option("--engine", variant.engine, "run one system's API on a production engine")
+      ->excludes(core)
+      ->excludes(mine);
   up_command->add_flag("--fresh", asked.up.fresh,
                        "begin with nothing stored; the old data is moved aside");
   up_command->callback(
@@ -222,20 +224,15 @@ void add_hunt(CLI::App& app, Asked& asked) {
       [&] { asked.command = [&](const Paths& paths) { return hunt(paths, asked.hunt); }; });
 }
 
+// It reads its own command line, including --help.
 void add_mutants(CLI::App& app, Asked& asked) {
-  CLI::App* command =
-      app.add_subcommand("mutants", "break a core everywhere, a little: is each break noticed?");
-  command->add_option("system", asked.mutants.system, "queue or consensus")
-      ->required()
-      ->check(CLI::IsMember({"queue", "consensus"}));
-  command->add_option("--seeds", asked.mutants.seeds, "for each mutant")
-      ->check(CLI::Range(1, 1'000'000))
-      ->capture_default_str();
-  command->add_option("--file", asked.mutants.file, "the mutants of this file alone");
-  command->add_option("--only", asked.mutants.only, "this mutant alone, and what finds it")
-      ->check(CLI::Range(1, 1'000'000));
-  command->callback(
-      [&] { asked.command = [&](const Paths& paths) { return mutants(paths, asked.mutants); }; });
+  CLI::App* command = app.add_subcommand("mutants", "mutation-test a core against the simulator");
+  command->set_help_flag();
+  command->allow_extras();
+  command->callback([&asked, command] {
+    const std::vector<std::string> arguments = command->remaining();
+    asked.command = [arguments](const Paths& paths) { return mutants(paths, arguments); };
+  });
 }
 
 void add_proofs(CLI::App& app, Asked& asked) {

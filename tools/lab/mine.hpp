@@ -10,8 +10,8 @@
 
 namespace lab {
 
-// Builds my/`name` and gives the command of `program`, sim or broker, which takes more flags; for
-// `core`, one shell command for --core. With a `system`, an exercise of another system is rejected.
+// Builds my/`name`. For the `program` "sim", returns a command that takes more flags; for "core",
+// one shell command for --core. With a `system`, an exercise of another system is rejected.
 // The error is the exit status; its cause has been printed.
 std::expected<std::vector<std::string>, int> build_mine(const Paths& paths, const std::string& name,
                                                         const std::string& program,

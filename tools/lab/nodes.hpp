@@ -1,6 +1,6 @@
 #pragma once
 
-// The nodes of what runs: processes that say {peers} in systems.txt, each with a data folder, and
+// The nodes of what runs: processes that say {peers} in system.toml, each with a data folder, and
 // in it the socket that takes orders about its links (lib/net/link_faults.hpp names them).
 
 #include <chrono>

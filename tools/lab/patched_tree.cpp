@@ -101,6 +101,9 @@ std::expected<void, Problem> build(const fs::path& home, const std::string& simu
 
 std::expected<fs::path, Problem> build_with(const Paths& paths, const std::string& simulator,
                                             const fs::path& diff) {
+  if (!needs_build(paths, {}).value_or(false)) {
+    return std::unexpected(needs_source_checkout("applying a diff"));
+  }
   std::error_code error;
   const fs::path patch = fs::canonical(diff, error);
   if (error || !fs::is_regular_file(patch)) {

@@ -94,8 +94,27 @@ int run_alone(const Paths& paths, const std::string& what, std::vector<std::stri
                        log);
 }
 
+Problem needs_source_checkout(const std::string& what) {
+  return {what + " needs a source checkout with a compiler; this is a prebuilt release.",
+          {"Clone the repository and run the same command there."}};
+}
+
+std::expected<bool, Problem> needs_build(const Paths& paths,
+                                         const std::vector<std::string>& programs) {
+  if (!std::filesystem::exists(paths.build / "PREBUILT")) return true;
+  for (const std::string& program : programs) {
+    if (!std::filesystem::exists(paths.build / program)) {
+      return std::unexpected(needs_source_checkout("building " + program));
+    }
+  }
+  return false;
+}
+
 std::expected<void, Problem> build(const Paths& paths, const std::string& target,
                                    const std::string& name) {
+  const auto needed = needs_build(paths, {target});
+  if (!needed) return std::unexpected(needed.error());
+  if (!*needed) return {};
   const std::string program = std::filesystem::path(target).filename();
   const std::filesystem::path log = paths.log / (program + "-build.log");
   if (run_alone(paths, "building " + program, {"--build", target}, log) == 0) return {};

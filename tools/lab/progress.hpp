@@ -44,6 +44,14 @@ int run_shown(const std::string& what, const std::vector<std::string>& command,
 int run_alone(const Paths& paths, const std::string& what, std::vector<std::string> command,
               const std::filesystem::path& log);
 
+// Every build asks this first. True in a source checkout. A packaged release (which has the file
+// build/release/PREBUILT) builds nothing: false if it has all `programs`, otherwise a problem.
+std::expected<bool, Problem> needs_build(const Paths& paths,
+                                         const std::vector<std::string>& programs);
+
+// For `what` a packaged release cannot do.
+Problem needs_source_checkout(const std::string& what);
+
 // Builds a target there, unless it is up to date; `name` is what it is to a reader. The problem has
 // the end of what the compiler said.
 std::expected<void, Problem> build(const Paths& paths, const std::string& target,

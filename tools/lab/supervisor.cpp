@@ -117,7 +117,8 @@ void Supervisor::advance(System& system) {
   const auto late = Clock::now() - system.begun > start_limit;
   switch (system.stage) {
     case Stage::build:
-      if (system.spec.programs.empty()) enter(system, Stage::servers);
+      if (system.spec.programs.empty() || !needs_build(paths_, {}).value_or(false))
+        enter(system, Stage::servers);
       return;
     case Stage::servers:
     case Stage::clients: {
@@ -232,6 +233,7 @@ void Supervisor::look_at_builder() {
 }
 
 void Supervisor::build_next() {
+  if (!needs_build(paths_, {}).value_or(false)) return;
   const System* next = nullptr;  // somebody waits for the one that was asked for last
   for (const System& system : systems_) {
     const bool wants = system.stage == Stage::build;

@@ -62,7 +62,8 @@ std::expected<void, Problem> check_same(const SystemSpec& system, const RunRecor
                                         bool fresh) {
   std::string why;
   if (fresh) why = "its data is in use";
-  if (find_system(record, system.name)->variant != system.variant) why = "with another core";
+  if (find_system(record, system.name)->variant != system.variant)
+    why = "with another core or engine";
   const std::string address = fmt::format("http://127.0.0.1:{}", system.port);
   for (const ProcessRecord& process : record.processes) {
     const auto spec = std::ranges::find(system.processes, process.name, &ProcessSpec::name);
@@ -320,18 +321,22 @@ int stay(const Paths& paths) {
 int check_up(const Paths& paths, const UpOptions& options) {
   const auto systems = asked_systems(paths, options);
   if (!systems) return report(systems.error());
+  for (const SystemSpec& system : *systems) {
+    if (const auto needed = needs_build(paths, system.programs); !needed)
+      return report(needed.error());
+  }
   const auto good = check_all(*systems, what_runs(paths), options.fresh);
   return good ? 0 : report(good.error());
 }
 
 int up(const Paths& paths, UpOptions options) {
-  options.folder = fs::current_path();
+  options.variant.folder = fs::current_path();
   if (const int refused = check_up(paths, options); refused != 0) return refused;
-  if (!options.mine.empty()) {
+  if (!options.variant.mine.empty()) {
     const std::string system = asked_systems(paths, options).value().front().name;
-    const auto program = build_mine(paths, options.mine, "broker", system);
+    const auto program = build_mine(paths, options.variant.mine, "core", system);
     if (!program) return program.error();
-    options.program = *program;
+    options.variant.core = program->front();
   }
   const Systems systems = asked_systems(paths, options).value();
   const RunRecord before = what_runs(paths);
@@ -348,7 +353,7 @@ int up(const Paths& paths, UpOptions options) {
                     "Everything it said: " + (paths.log / "lab.log").string()}});
   }
   tell_what_runs(systems, before);
-  if (!options.mine.empty() && find_system(before, systems.front().name) != nullptr) {
+  if (!options.variant.mine.empty() && find_system(before, systems.front().name) != nullptr) {
     // Its code may have changed since it was started.
     for (const ProcessSpec& process : systems.front().processes) {
       const int status = process.role == Role::server ? change(paths, "restart", process.name) : 0;

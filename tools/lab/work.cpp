@@ -58,14 +58,10 @@ int tidy(const Paths& paths) {
   return run_command({(paths.root / "tools/lab/tidy").string()}, paths.root);
 }
 
-int mutants(const Paths& paths, const MutantOptions& options) {
-  std::vector<std::string> command = {(paths.root / "tools/mutants/mutants").string(),
-                                      options.system, "--seeds", std::to_string(options.seeds)};
-  if (options.only != 0) {
-    command.insert(command.end(), {"--only", std::to_string(options.only)});
-  }
-  if (!options.file.empty()) command.insert(command.end(), {"--file", options.file});
-  return run_command(command, paths.root);
+int mutants(const Paths& paths, const std::vector<std::string>& arguments) {
+  if (!needs_build(paths, {}).value_or(false))
+    return report(needs_source_checkout("./lab mutants"));
+  return report({become(paths.root / "tools/mutants/mutants", arguments), {}});
 }
 
 int book(const Paths& paths, const BookOptions& options) {
@@ -88,6 +84,7 @@ int book(const Paths& paths, const BookOptions& options) {
 
 int bench(const Paths& paths, const std::string& part, const std::vector<std::string>& arguments) {
   const std::string program = fmt::format("bench/{}/bench_{}", part, part);
+  if (!needs_build(paths, {}).value_or(false)) return report(needs_source_checkout("./lab bench"));
   // The folder beside those of the benches, with what they share, is none.
   const auto is_one = [&](const std::string& name) {
     return fs::exists(paths.root / "bench" / name / ("bench_" + name + ".cpp"));

@@ -124,7 +124,7 @@ ports_to_publish() { # ports_to_publish COMMAND ARGUMENTS...
     'book serve') named=book ;;
     *) return 0 ;;
   esac
-  { moved_ports "$@"; cat "$LAB_ROOT/tools/lab/systems.txt"; } | awk -v named=" $named " '
+  { moved_ports "$@"; list_systems; } | awk -v named=" $named " '
     $1 == "moved" { moved[$2] = $3 }
     $1 == "system" || $1 == "extra" {
       chosen = (named ~ /^ *$/ && $1 == "system") || index(named, " " $2 " ")

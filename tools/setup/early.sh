@@ -8,7 +8,7 @@ named_systems() {
   shift
   for argument in "$@"; do
     case $before$argument in -*) ;; *) printf '%s\n' "$argument" ;; esac
-    case $argument in --port | --core | --mine) before=- ;; *) before='' ;; esac
+    case $argument in --port | --core | --mine | --engine) before=- ;; *) before='' ;; esac
   done
 }
 
@@ -41,7 +41,7 @@ moved_ports() { # a line "moved NAME PORT" for each --port NAME=PORT
 }
 
 find_book_port() {
-  book_port=$({ cat "${LAB_SYSTEMS:-$LAB_ROOT/tools/lab/systems.txt}"; moved_ports "$@"; } |
+  book_port=$({ list_systems; moved_ports "$@"; } |
     awk '$2 == "book" && ($1 == "system" || $1 == "moved") { port = $3 } END { print port }')
 }
 

@@ -30,11 +30,37 @@ runs_typescript() { # runs_typescript ARGUMENTS...
   return 1
 }
 
+# The few keys of each system.toml that setup needs before any TOML parser is installed:
+#   system|extra NAME PORT,  server|client NAME PORT_OFFSET COMMAND,  engine NAME SET...
+list_systems() {
+  local root=${LAB_SYSTEMS:-$LAB_ROOT} file
+  for file in "$root/tools/book/system.toml" "$root"/examples/*/system*.toml; do
+    [ ! -f "$file" ] || awk '
+      function flush() {
+        if (table == "") print (key["only_by_name"] == "true" ? "extra" : "system"), key["name"], key["port"]
+        if (table ~ /^(server|client)$/) print table, key["name"], key["port_offset"] + 0, key["command"]
+        if (table ~ /^engine\.[^.]*$/) print "engine", substr(table, 8), key["sets"]
+        split("", key)
+      }
+      { opens = /^[ \t]*\[/; sub(/#.*/, ""); sub(/=/, " = "); gsub(/[]["\047,\r]/, " ") }
+      opens { flush(); table = $1 }
+      $2 == "=" { for (i = 3; i <= NF; i++) key[$1] = key[$1] (i > 3 ? " " : "") $i }
+      END { flush() }' "$file"
+  done
+}
+
+sets_of_engine() { # sets_of_engine ARGUMENTS...: what the --engine among them needs
+  list_systems | WORDS=" ${*/#--engine=/--engine } " awk '
+    $1 == "system" || $1 == "extra" { named = index(ENVIRON["WORDS"], " " $2 " ") }
+    named && $1 == "engine" && index(ENVIRON["WORDS"], " --engine " $2 " ") { for (i = 3; i <= NF; i++) print $i }'
+}
+
 # sets_of COMMAND ARGUMENTS...
 sets_of() {
   local command=$1 part parts=
   shift
   case " $* " in *' --mine '* | *' --mine='*) echo exercise ;; esac
+  case " $* " in *' --engine'[\ =]*) sets_of_engine "$@" ;; esac
   case "$command ${1:-}" in
     # The book's Node runs it.
     "sim "* | "replay "* | "up "* | "torture "* | "exercise check")
@@ -82,12 +108,13 @@ sets_of() {
 targets_of() {
   echo tools/lab/lab
   [ "$1" = up ] || return 0
-  awk -v named=" $(named_systems "$@" | tr '\n' ' ')" '
+  case " $* " in *' --engine'[\ =]*) return 0 ;; esac
+  list_systems | awk -v named=" $(named_systems "$@" | tr '\n' ' ')" '
     $1 == "system" || $1 == "extra" {
       chosen = !first && ((named == " " && $1 == "system") || index(named, " " $2 " "))
     }
     chosen && ($1 == "server" || $1 == "client") && match($0, /\{build\}\/[^ ]+/) {
       first = 1
       print substr($0, RSTART + 8, RLENGTH - 8)
-    }' "${LAB_SYSTEMS:-$LAB_ROOT/tools/lab/systems.txt}" | sort -u
+    }' | sort -u
 }

@@ -23,7 +23,7 @@ COMMAND_TAKES_AT_MOST_S = 1800  # a program that hangs must not hang the whole o
 UNTIL_TIMEOUT_S = 90  # an `until` waits for a running system, never for a build
 ASK_AGAIN_S = 0.2
 PORTS_OF_A_SYSTEM = 20
-SYSTEMS = "tools/lab/systems.txt"
+SYSTEMS = ("tools/book/system.toml", "examples/*/system*.toml")
 
 
 class Failed(Exception):
@@ -49,7 +49,7 @@ class Place:
         told = {"LAB_STATE": str(self.state), "NO_COLOR": "1", "LC_ALL": "C.UTF-8", "TERM": "dumb",
                 "LAB_MINE": str(self.state / "my")}
         if self.ports:
-            told["LAB_SYSTEMS"] = str(self.state.parent / "systems.txt")
+            told["LAB_SYSTEMS"] = str(self.state.parent / "systems")
         return os.environ | told
 
     def ours(self, command: str) -> str:
@@ -242,19 +242,23 @@ def _command(
 def _place(root: Path):
     with tempfile.TemporaryDirectory(prefix="book-capture-") as folder:
         place = Place(root, Path(folder) / "state")
-        if (root / SYSTEMS).is_file():
-            _move_ports(place)
+        for pattern in SYSTEMS:
+            for file in root.glob(pattern):
+                _move_ports(place, file)
         yield place
 
 
-def _move_ports(place: Place) -> None:
-    """A table of the systems with free ports, so that what the reader runs is left in peace."""
-    table = (place.root / SYSTEMS).read_text(encoding="utf-8")
-    for port in map(int, re.findall(r"^system \S+ (\d+)", table, re.M)):
+def _move_ports(place: Place, file: Path) -> None:
+    """Copies a system's file with free ports, so that it cannot collide with what the reader is running."""
+
+    def move(line: re.Match[str]) -> str:
         start = _free_block()
-        place.ports |= {port + i: start + i for i in range(PORTS_OF_A_SYSTEM)}
-        table = re.sub(rf"^(system \S+) {port}\b", rf"\g<1> {start}", table, flags=re.M)
-    (place.state.parent / "systems.txt").write_text(table, encoding="utf-8")
+        place.ports |= {int(line[1]) + i: start + i for i in range(PORTS_OF_A_SYSTEM)}
+        return f"port = {start}"
+
+    copy = place.state.parent / "systems" / file.relative_to(place.root)
+    copy.parent.mkdir(parents=True, exist_ok=True)
+    copy.write_text(re.sub(r"(?m)^port = (\d+)", move, file.read_text(encoding="utf-8")), encoding="utf-8")
 
 
 def _free_block() -> int:

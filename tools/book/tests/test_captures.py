@@ -186,12 +186,10 @@ class Capturing(SampleChapter):
         self.assertEqual(self.text("run exit 3\nexit 3\n"), "$ exit 3\n")
 
     def test_systems_run_apart_from_those_of_the_reader_and_look_the_same(self):
-        self.write(
-            "tools/lab/systems.txt", "system queue 4100 a queue\nserver x /h y --port {port}\n"
-        )
+        self.write("examples/queue/system.toml", 'name = "queue"\nport = 4100\n')
         text = self.text(
-            "run cat $LAB_SYSTEMS; echo http://127.0.0.1:4100 port 4101\n"
-            "print echo $LAB_STATE; grep -c 'system queue 4100' $LAB_SYSTEMS\nexit 1\n"
+            "run cat $LAB_SYSTEMS/*/*/*; echo http://127.0.0.1:4100 port 4101\n"
+            "print echo $LAB_STATE; grep -c '= 4100' $LAB_SYSTEMS/*/*/*\nexit 1\n"
         )
         self.assertIn("http://127.0.0.1:4100 port 4101\n<course>/.lab\n0\n", text)
 

@@ -81,5 +81,8 @@ def check_built(sources: list[Source]) -> Iterator[Problem]:
             continue  # a reader gets it, and it is built where they write
         texts = [cmake.get(str(folder / "CMakeLists.txt"), "") for folder in path.parents]
         texts += [text for name, text in cmake.items() if name.startswith("cmake/")]
+        texts += [text for name, text in cmake.items() if PurePosixPath(name).parent == path.parent]
+        if path.match("examples/*/stages/*/*.cpp"):
+            texts.append(cmake.get(f"{path.parents[2]}/proof/CMakeLists.txt", ""))
         if not any(re.search(rf"\b{re.escape(path.stem)}\b", text) for text in texts):
             yield Problem(source.path, 1, "not-built", "no CMake file names it")

@@ -28,7 +28,7 @@ if(NOT LAB_SIM_ONLY AND NOT LAB_PROGRAMS_ONLY)
   add_subdirectory(exercises)
 endif()
 
-# `hunt` and `mutants` patch one file of these at a time, and recompile only that file.
+# `hunt` patches one file of these at a time, and recompiles only that file.
 if(LAB_SIM_ONLY AND NOT CMAKE_CROSSCOMPILING)
   get_property(cores GLOBAL PROPERTY LAB_CORES)
   set_target_properties(${cores} disk PROPERTIES UNITY_BUILD OFF)

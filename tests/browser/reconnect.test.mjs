@@ -21,7 +21,7 @@ test('the client prints each message once across a server restart', async (t) =>
 
   await page.goto('/');
   say('before');
-  await Promise.all([printed('before'), page.evaluate(readFileSync('exercises/chat/reconnect.js', 'utf8'))]);
+  await Promise.all([printed('before'), page.evaluate(readFileSync('exercises/harness/chat/reconnect.js', 'utf8'))]);
   await chat.stop(1);
   say('meanwhile');
   await Promise.all([printed('meanwhile'), chat.start(1)]);

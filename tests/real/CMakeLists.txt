@@ -6,7 +6,7 @@ if(NOT LAB_SIM_ONLY AND NOT LAB_PROGRAMS_ONLY)
       store_sim store_promises store_stdio store_shards
       chat_node chat_promises raft_node raft_sim raft_promises torture)
   if(GTest_FOUND)
-    add_dependencies(real_programs process_raft_test)
+    add_dependencies(real_programs exercise_consensus)
   endif()
 endif()
 # What the tests with the label `quick` start.

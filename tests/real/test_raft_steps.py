@@ -67,7 +67,8 @@ class ScriptedTests(RealTest):
             source = source.replace(old, new)
         (self.folder / "node.py").write_text(source)
         shutil.copy(EXAMPLE / "raft_support.py", self.folder)
-        return self.run_to_end(BUILD / "exercises/process_raft_test", python(self.folder), f"--gtest_filter=*.{tests}")
+        return self.run_to_end(BUILD / "exercises/exercise_consensus", "--core", python(self.folder), "test",
+                               f"--gtest_filter=Step*.{tests}")
 
     def test_each_mistake_fails_the_test_that_explains_it(self):
         for test, old, new in MISTAKES:

@@ -19,7 +19,6 @@ TYPES_OF_NODE = ROOT / "node_modules/@types"
 AS_NODE_RUNS_IT = ("--target", "es2024", "--module", "nodenext", "--allowImportingTsExtensions")
 
 sys.path.insert(0, str(ROOT / "tools/exercise"))
-import stages  # noqa: E402
 from exercises import read_exercises  # noqa: E402
 
 
@@ -39,11 +38,12 @@ class Types(unittest.TestCase):
 
     def unpacked(self, language):
         """Every stage, and where each exercise begins, in a folder of its own, one at a time."""
-        system = stages.read_system("queue", language)
-        begun = [exercise.starter() for exercise in read_exercises(language).values()]
-        self.assertTrue(system.stages and begun)
-        steps = stages.read_system("raft", language).stages[1:]
-        for files in [stage.files for stage in system.stages + steps] + begun:
+        distinct = []
+        for exercise in read_exercises(language).values():
+            versions = [exercise.starter(), *(stage.files | exercise.support for stage in exercise.stages)]
+            distinct += [files for files in versions if files not in distinct]
+        self.assertTrue(distinct)
+        for files in distinct:
             with tempfile.TemporaryDirectory(dir=ROOT / ".lab") as folder:
                 for name, text in files.items():
                     (Path(folder) / name).write_text(text)

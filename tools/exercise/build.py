@@ -1,4 +1,4 @@
-"""Builds a core that stands in a folder of its own, and runs it."""
+"""Builds the programs that check an answer, runs them, and parses their output."""
 
 import itertools
 import json
@@ -7,18 +7,19 @@ import re
 import resource
 import signal
 import subprocess
-from collections.abc import Iterable
+from collections.abc import Sequence
 from dataclasses import dataclass, field
-from pathlib import Path
 
 import commands
 import progress
+from answers import BUILD, Answer
 from stages import ROOT
 
-BUILD = ROOT / "build" / "release"
 ALONE = ROOT / "tools" / "setup" / "alone"  # no other ./lab builds there meanwhile
 NOISE = r"\s*$|\s+at |\s+code: |}$|Node\.js v"  # in what Node says of an exception
-STEPS = 6  # of the build of one core, when all around it is built: three sources, and each linked
+STEPS = 4  # to build one answer and its own tests, once the harness is built
+NEEDS_COMPILER = ("C++ answers need a source checkout with a compiler, and this is a prebuilt package.\n"
+                  "Clone the repository, or switch language: ./lab exercise reset {name} --in python (or typescript)")
 HANG_SECONDS = 20  # of processor time, for the unit tests or one seed: then it is an endless loop
 
 
@@ -66,62 +67,34 @@ class Verdict:
         return [checker for checker in self.first if checker not in self.broke]
 
 
-def build(name: str, tests: bool = True) -> Built:
-    """The simulator of my/NAME, and its unit tests."""
-    return build_all({name: tests})[name]
+def is_prebuilt() -> bool:
+    return (BUILD / "PREBUILT").exists()
 
 
-def build_program(name: str, program: str) -> Built:
-    """One program around my/NAME: sim, test or broker."""
-    return build_target(f"mine_{name}_{program}")
-
-
-def build_shipped(programs: Iterable[str], tests: Iterable[str] = ()) -> Built:
-    """Programs that take any core, and the unit tests of these exercises for a core that is a
-    process."""
-    return build_target(*programs, *(process_test_of(name).name for name in tests))
-
-
-def build_target(*targets: str) -> Built:
-    if words := configured():
+def build(answers: Sequence[Answer], others: Sequence[str] = ()) -> Built:
+    """Builds the programs that check these answers, and `others`, which are paths below BUILD."""
+    in_cpp = [answer for answer in answers if answer.is_compiled]
+    if is_prebuilt():
+        return Built(NEEDS_COMPILER.format(name=in_cpp[0].exercise.name) if in_cpp else "")
+    commands.write_files({f"{one.folder.name}.cmake": one.cmake() for one in in_cpp}, BUILD / "exercises" / "answers")
+    targets = list(dict.fromkeys([*(answer.program for answer in answers), *others]))
+    if not targets:
+        return Built()
+    if words := configured(targets):
         return Built(first_error(words))
-    status, words = compiled(list(targets), 1)
+    status, words = compiled(targets, max(1, len(answers)))
     return Built(first_error(words) if status != 0 else "")
 
 
-def build_all(names: dict[str, bool]) -> dict[str, Built]:
-    """The simulators of these, and their unit tests where the value says so."""
-    if words := configured():
-        return {name: Built(first_error(words)) for name in names}
-    targets = [target for name, tests in names.items() for target in targets_of(name, tests)]
-    status, words = compiled(targets, len(names))
-    if status == 0:
-        return {name: Built() for name in names}
-    if len(names) == 1:
-        return {name: Built(first_error(words)) for name in names}
-    return {name: build(name, tests) for name, tests in names.items()}  # which of them is it?
-
-
-def configured() -> str:
-    """Again each time: a folder may be new. Nothing, or what CMake said when it failed."""
-    done = subprocess.run(
-        [ALONE, "cmake", "--preset", "release", f"-DLAB_MINE={commands.MINE}"],
-        cwd=ROOT, capture_output=True, text=True, check=False,
-    )
+def configured(targets: list[str]) -> str:
+    """Runs CMake unless Ninja knows all the targets already. Returns its output if it failed."""
+    manifest = BUILD / "build.ninja"
+    known = manifest.read_text(errors="replace") if manifest.exists() else ""
+    if all(f"\nbuild {target}:" in known for target in targets):
+        return ""
+    done = subprocess.run([ALONE, "cmake", "--preset", "release"], cwd=ROOT, capture_output=True, text=True,
+                          check=False)
     return done.stdout + done.stderr if done.returncode != 0 else ""
-
-
-def program_of(name: str, program: str) -> Path:
-    return BUILD / "exercises" / f"mine_{name}_{program}"
-
-
-def process_test_of(exercise: str) -> Path:
-    """Its unit tests for any core that is a process."""
-    return BUILD / "exercises" / f"process_{exercise}_test"
-
-
-def targets_of(name: str, tests: bool) -> list[str]:
-    return [f"mine_{name}_sim"] + ([f"mine_{name}_test"] if tests else [])
 
 
 def compiled(targets: list[str], cores: int) -> tuple[int, str]:
@@ -165,9 +138,11 @@ def run_tests(command: list[str]) -> Tests:
     failed = list(dict.fromkeys(re.findall(r"\[  FAILED  \] \w+\.(\w+) \(", done.stdout)))
     passed = len(re.findall(r"\[       OK \]", done.stdout))
     crashed = ""
-    if done.returncode not in (0, 1):
+    if done.returncode != (1 if failed else 0):
         cause = signal.strsignal(-done.returncode) if done.returncode < 0 else None
         crashed = last_words(done.stderr or cause or f"exit status {done.returncode}")
+    elif not passed and not failed:
+        crashed = "no test ran"
     return Tests(passed, failed, crashed, first_failure(done.stdout), done.stderr)
 
 
@@ -185,16 +160,6 @@ def first_failure(words: str) -> str:
 def is_about_it(line: str) -> bool:
     """Nothing else begins here: no other test, and no other failure of the same one."""
     return bool(line) and not line.startswith("[") and not line.endswith(": Failure")
-
-
-def with_core(program: str, command: str) -> list[str]:
-    """A program that takes any core, with this process as its core."""
-    return [str(BUILD / program), "--core", command]
-
-
-def simulator(command: list[str], settings: Iterable[str]) -> list[str]:
-    """The same with these settings in every run."""
-    return command + [word for setting in settings for word in ("--set", setting)]
 
 
 def simulate(simulator: list[str], promises: int, first: int, last: int, *flags: str) -> Verdict:
@@ -232,7 +197,7 @@ def explain(replay: list[str]) -> str:
 def last_words(words: str) -> str:
     """The last line; of a core that is a process also what it said itself before, what it was told and
     what it answered."""
-    lines = words.strip().splitlines() or ["it said nothing"]
+    lines = words.strip().splitlines() or ["it printed no error"]
     ends = [at for at, line in enumerate(lines) if "error: the core " in line]
     if not ends:
         return lines[-1]

@@ -1,16 +1,20 @@
-"""Exercises: you write a part of a core, and the machine that judges ours judges yours.
+"""Exercises: you write part of a system, and the simulator that checks our code checks yours.
 
-Everything that you write stands in my/NAME, which git ignores. ./lab sim, replay and up run it with
---mine NAME, in whichever language it is.
+Your code is in my/NAME, which Git ignores. ./lab sim, replay, up and torture run it with --mine NAME,
+in any language.
 """
 
 import argparse
+import json
 import sys
 from pathlib import Path
 
+import build
 import check
 import commands
+import export
 import mine
+import prove
 import stages
 from exercises import Exercise, read_exercises
 
@@ -32,29 +36,33 @@ def read_flags(words: list[str], names: list[str], stage_names: list[str]) -> ar
         one.add_argument("--in", dest="language", choices=stages.LANGUAGES, default=default,
                          metavar="LANGUAGE", help=f"{', '.join(stages.LANGUAGES)}; default: {about}")
 
-    what.add_parser("list", help="what there is, and how long it takes")
-    one = add("start", "copies where you begin to my/NAME")
+    what.add_parser("list", help="list the exercises and how long they take")
+    one = add("start", "copy the starter code to my/NAME")
     add_language(one, stages.CPP, stages.CPP)
-    add("check", "builds it, tries it and judges it: 0 all promises are kept, 1 not, "
-                 "3 it does not build")
-    one = add("hint", "a hint; hint NAME 2 and 3 tell more")
+    add("check", "build and check your answer; exits with 0 (passed), 1 (failed) or 3 (build error)")
+    one = add("hint", "show one of three increasingly specific hints")
     one.add_argument("number", type=int, choices=(1, 2, 3), default=1, nargs="?", help="1, 2 or 3")
-    add("solution", "what had to be written, as a difference")
-    one = add("reset", "begins again; what you had stays beside it")
-    add_language(one, None, "as it was")
-    show = what.add_parser("show", help="a stage of a chapter: all of it, or what you name")
+    add("solution", "show the solution as a diff")
+    one = add("reset", "start over; your code moves to my/NAME.1")
+    add_language(one, None, "the current one")
+    show = what.add_parser("show", help="print a stage's code, or only the named definitions")
     show.add_argument("stage", metavar="STAGE", choices=stage_names, help=", ".join(stage_names))
     show.add_argument("names", metavar="NAME", nargs="*", help="a function or type: Queue::on_ack")
     add_language(show, stages.CPP, stages.CPP)
-    prove = what.add_parser("prove", help="for the makers: is every stage and exercise as it says?")
-    prove.add_argument("names", metavar="NAME", nargs="*", help="these exercises alone")
-    prove.add_argument("--seeds", type=int, default=200, help="of each; default: %(default)s")
-    make = what.add_parser("make", help="for ./lab --mine: builds it, writes what to run to FILE")
+    one = what.add_parser("prove", help="for authors: verify that every stage and answer behaves as declared")
+    one.add_argument("names", metavar="NAME", nargs="*", help="only these exercises")
+    one.add_argument("--seeds", type=int, default=200, help="per correct answer; default: %(default)s")
+    add_language(one, None, "all")
+    what.add_parser("export", help="for the book's editor: print the exercises as JSON")
+    make = what.add_parser("make", help="for ./lab --mine: build an answer, and write its command to FILE")
     make.add_argument("program", choices=mine.PROGRAMS)
     make.add_argument("file", type=Path)
     make.add_argument("name")
     make.add_argument("--system", default="", help="reject an exercise of any other system")
-    return parser.parse_args(words)
+    flags = parser.parse_args(words)
+    if flags.what == "prove" and (unknown := set(flags.names) - set(names)):
+        parser.error(f"no such exercise: {', '.join(sorted(unknown))}")
+    return flags
 
 
 def main(words: list[str]) -> int:
@@ -73,6 +81,13 @@ def chosen(flags: argparse.Namespace) -> Exercise:
     return commands.at_step(exercise, getattr(flags, "step", None))
 
 
+def start(exercise: Exercise, over: bool) -> int:
+    status = commands.reset(exercise) if over else commands.start(exercise)
+    if exercise.language == stages.CPP and build.is_prebuilt():
+        print("\n" + build.NEEDS_COMPILER.format(name=exercise.name))
+    return status
+
+
 def check_step(exercise: Exercise) -> int:
     commands.show_step(exercise)
     status = check.check(exercise)
@@ -82,28 +97,27 @@ def check_step(exercise: Exercise) -> int:
 
 def run(words: list[str]) -> int:
     exercises = read_exercises()
-    systems = {stage.name: one.system.name
-               for one in exercises.values() for stage in one.system.stages}
-    flags = read_flags(words, list(exercises), list(systems))
+    stage_names = dict.fromkeys(stage.name for one in exercises.values() for stage in one.stages)
+    flags = read_flags(words, list(exercises), list(stage_names))
     match flags.what:
         case "list":
             commands.show_list(exercises)
             return 0
-        case "start":
-            return commands.start(chosen(flags))
+        case "start" | "reset":
+            return start(chosen(flags), flags.what == "reset")
         case "check":
             return check_step(chosen(flags))
         case "hint":
             return commands.hint(chosen(flags), flags.number)
         case "solution":
             return commands.solution(chosen(flags))
-        case "reset":
-            return commands.reset(chosen(flags))
         case "show":
-            system = stages.read_system(systems[flags.stage], flags.language)
-            return commands.show(system, flags.stage, flags.names)
+            return commands.show(flags.stage, flags.language, flags.names)
         case "prove":
-            return check.prove(flags.seeds, flags.names)
+            return prove.prove(flags.seeds, flags.names, [flags.language] if flags.language else stages.LANGUAGES)
+        case "export":
+            print(json.dumps(export.export()))
+            return 0
         case _:
             exercise = chosen(flags) if flags.name in exercises else None
             return mine.make(exercise, flags.name, flags.program, flags.file, flags.system)

@@ -4,12 +4,13 @@ import os
 import textwrap
 from pathlib import Path
 
+import diffs
 import listing
 import stages
-from exercises import ROOT, Exercise, read_exercises
+from exercises import EXERCISES, ROOT, Exercise, read_exercise, read_exercises
 
 # git ignores my/. The transcripts of the book have another folder, so that a reader's is left in peace.
-MINE = Path(os.environ.get("LAB_MINE", ROOT / "my"))
+MINE = Path(os.environ.get("LAB_MINE", ROOT / "my")).absolute()
 SOLVED = ".solved"  # the mark in a folder whose answer was right when it was last checked
 STEP = ".step"  # holds the number of the step that the reader is on
 
@@ -18,7 +19,7 @@ def show_list(exercises: dict[str, Exercise], mine: Path = MINE) -> None:
     for exercise in exercises.values():
         print(f"{exercise.name:14} {exercise.level:9} {exercise.minutes:3} minutes  "
               f"{exercise.title}  {how_far(mine / exercise.name)}".rstrip())
-    print("\n./lab exercise start NAME begins one.")
+    print("\nTo start one: ./lab exercise start NAME")
     for language in stages.LANGUAGES[1:]:
         names = [one.name for one in exercises.values() if language in one.languages]
         if names:
@@ -30,7 +31,7 @@ def how_far(place: Path) -> str:
         return "solved"
     if step := step_in(place):
         return f"at step {step}"
-    return "begun" if place.exists() else ""
+    return "started" if place.exists() else ""
 
 
 def remember(place: Path, is_solved: bool) -> None:
@@ -76,18 +77,17 @@ def step_flag(exercise: Exercise) -> str:
 
 
 def in_language(name: str, language: str) -> Exercise:
-    """Raises Broken when it cannot be done in it."""
-    exercises = read_exercises(language)
-    if name not in exercises:
-        raise stages.Broken(f"{name} cannot be done in {language}, but: {', '.join(exercises)}")
-    return exercises[name]
+    """Raises Broken if it is not available in that language."""
+    if exercise := read_exercise(EXERCISES / name, language):
+        return exercise
+    raise stages.Broken(f"{name} is not available in {language}. These are: {', '.join(read_exercises(language))}")
 
 
 def begun(name: str, mine: Path = MINE) -> Exercise:
     """In the language in which it was started, by the files that are there; else in C++."""
     for language in reversed(stages.LANGUAGES):
-        exercise = read_exercises(language).get(name)
-        if exercise and (mine / name / exercise.system.files[0]).exists():
+        exercise = read_exercise(EXERCISES / name, language)
+        if exercise and (mine / name / exercise.files[0]).exists():
             return exercise
     return in_language(name, stages.CPP)
 
@@ -97,22 +97,16 @@ def show_start(exercise: Exercise, place: Path) -> None:
     show_step(exercise)
     print(f"Yours: {shown(place)}/  ({exercise.where})")
     print(f'Task:  in the book, on the page "{exercise.title_of_page}"')
-    if exercise.step:
-        print(f"Tests: {shown(exercise.test)}, the same for every language")
-    elif exercise.system.run:
-        print(f"Tests: {shown(exercise.test)}, in C++, for a core in any language")
-        print("To see what it does: print to standard error; standard output is for the answers")
-    else:
-        print(f"Tests: {shown(place / exercise.test.name)}, which you may read and add to")
-    print(f"Judge: ./lab exercise check {exercise.name}")
+    print(f"Tests: {shown(exercise.test)}, the same for every language")
+    print(f"Check: ./lab exercise check {exercise.name}")
     print(f"Stuck: ./lab exercise hint {exercise.name}")
 
 
 def start(exercise: Exercise, mine: Path = MINE) -> int:
     place = mine / exercise.name
     if place.exists():
-        language = "" if exercise.system.language == stages.CPP else f" --in {exercise.system.language}"
-        print(f"{shown(place)} is there already: go on in it, or begin again with\n"
+        language = "" if exercise.language == stages.CPP else f" --in {exercise.language}"
+        print(f"{shown(place)} already exists. Continue there, or start over with\n"
               f"  ./lab exercise reset {exercise.name}{language}{step_flag(exercise)}")
         return 1
     write_files(exercise.starter(), place)
@@ -127,7 +121,7 @@ def reset(exercise: Exercise, mine: Path = MINE) -> int:
     if place.exists():
         kept = free_name(place)
         place.rename(kept)
-        print(f"What you had is in {shown(kept)}/ now.\n")
+        print(f"Your previous code is in {shown(kept)}/ now.\n")
     return start(exercise, mine)
 
 
@@ -143,20 +137,23 @@ def hint(exercise: Exercise, number: int) -> int:
     show_step(exercise)
     print(filled(exercise.hints[number - 1]))
     if number < len(exercise.hints):
-        print(f"\n./lab exercise hint {exercise.name} {number + 1}{step_flag(exercise)} tells more.")
+        print(f"\nNext hint: ./lab exercise hint {exercise.name} {number + 1}{step_flag(exercise)}")
     return 0
 
 
 def solution(exercise: Exercise) -> int:
     """As a difference from where one begins: what had to be written, and nothing else."""
     folder = f"my/{exercise.name}"
-    print(stages.difference(exercise.starter(), exercise.solved(), folder), end="")
+    print(diffs.between(exercise.starter(), exercise.solved(), folder), end="")
     return 0
 
 
-def show(system: stages.System, stage: str, names: list[str]) -> int:
+def show(stage: str, language: str, names: list[str]) -> int:
     """The definitions named, or all files."""
-    files = system.stage(stage).files
+    known = {one.name: one for exercise in read_exercises(language).values() for one in exercise.stages}
+    if stage not in known:
+        raise stages.Broken(f"the stage {stage} is not available in {language}")
+    files = known[stage].files
     if not names:
         print("\n".join(files.values()), end="")
     for number, name in enumerate(names):
@@ -172,8 +169,8 @@ def write_files(files: dict[str, str], place: Path) -> None:
     place.mkdir(parents=True, exist_ok=True)
     for name, text in files.items():
         file = place / name
-        if not file.exists() or file.read_text() != text:
-            file.write_text(text)
+        if not file.exists() or file.read_text("utf-8") != text:
+            file.write_text(text, "utf-8")
 
 
 def filled(text: str) -> str:

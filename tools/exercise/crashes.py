@@ -10,7 +10,7 @@ SHOWN_FRAMES = 3
 
 
 def native_stack(command: list[str]) -> str:
-    """Runs a C++ program again with exercises/crash_trace.cpp switched on. Returns FILE:LINE for each
+    """Runs a C++ program again with exercises/harness/crash_trace.cpp switched on. Returns FILE:LINE for each
     frame of its last stack trace, innermost first."""
     done = subprocess.run(command, env={**os.environ, "LAB_CRASH_TRACE": "1"}, stdout=subprocess.DEVNULL,
                           stderr=subprocess.PIPE, text=True, errors="replace", check=False)

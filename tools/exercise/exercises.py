@@ -1,162 +1,226 @@
-"""Exercises: what each asks, where it begins, and how it is told right from wrong."""
+"""Reads exercises/NAME/exercise.toml. README.md describes its keys."""
 
+import re
 import tomllib
 from dataclasses import dataclass
 from pathlib import Path
 
-import stages
+import diffs
 import steps
+from stages import CPP, LANGUAGES, ROOT, Broken, Stage, Table, patched, read_stages, starter_diff, translated
 
-ROOT = stages.ROOT
+EXERCISES = ROOT / "exercises"
 LEVELS = ("easy", "moderate", "hard")
+SEEDS = 1_000  # always the same ones, so that unchanged code gets the same verdict
+PROCESS_SEEDS = 200  # for Python and TypeScript
 
 
 @dataclass(frozen=True)
-class Wrong:
-    """A plausible answer that is wrong: a difference from the solution."""
+class Variant:
+    """A wrong answer, or a correct one that differs from the solution."""
 
     name: str
     about: str
-    breaks: str  # the promise
-    passes_unit_tests: bool
-    seed: int | None = None  # that the book names for it
+    breaks: str = ""  # a promise
+    passes_unit_tests: bool = True
+    seed: int | None = None  # breaks it
+    language: str = CPP
+    step: int = 0  # 0: the last
+    edits: tuple[tuple[str, str], ...] = ()  # its source is these, or a stage, or else NAME.diff
+    stage: str = ""
 
 
 @dataclass(frozen=True)
 class Exercise:
+    """An exercise in one language, at one step."""
+
     name: str
-    system: stages.System
     folder: Path
     title: str
-    start: stages.Stage
-    solution: stages.Stage
+    system: str
+    language: str
+    languages: tuple[str, ...]  # in which it is available
+    files: tuple[str, ...]  # that the reader edits
+    support: dict[str, str]  # copied beside them
+    main: str  # the file that an interpreter runs
+    links: tuple[str, ...]  # CMake targets that a C++ answer needs
+    test: Path
+    node: str  # the real program that takes the answer as its --core; empty if the answer is not a core
+    stages: tuple[Stage, ...]  # its own, or else its system's
+    start: Stage
+    solution: Stage
     where: str  # file and function
-    lines: int  # about so many are to be written
+    lines: int  # to write, roughly
     minutes: int
     level: str
     breaks: str  # the promise that the starter breaks
-    page: str  # of the book, which tells the task
-    done: str  # told to whoever has solved it: what was built, and what comes
+    seed: int | None  # at which it does
+    seeds: int  # how many a check runs
+    page: str  # of the book, with the task
+    done: str  # printed when the check passes
     hints: tuple[str, ...]
-    wrong: tuple[Wrong, ...]  # in C++ alone
-    languages: tuple[str, ...]  # in which it can be done
-    step: int = 0  # which of its steps this is, from 1; 0 if it has none
-    last_step: int = 0
+    wrong: tuple[Variant, ...]  # in all languages
+    correct: tuple[Variant, ...]
+    step: int  # from 1; 0 if it has no steps
+    last_step: int
 
     def at_step(self, step: int) -> "Exercise":
         """Raises Broken if there is no such step."""
         if not 1 <= step <= self.last_step:
             has = f"steps 1 to {self.last_step}" if self.last_step else "no steps; leave out --step"
-            raise stages.Broken(f"{self.name} has {has}.")
-        return read_exercise(self.system, self.folder / "exercise.toml", step) or self
+            raise Broken(f"{self.name} has {has}.")
+        return read_exercise(self.folder, self.language, step) or self
+
+    def all_steps(self) -> list["Exercise"]:
+        return [self.at_step(step) for step in range(1, self.last_step + 1)] or [self]
 
     @property
-    def test_flags(self) -> list[str]:
-        """Select the tests of this step and of all earlier ones."""
-        suites = ":".join(f"Step{step}.*" for step in range(1, self.step + 1))
-        return [f"--gtest_filter={suites}"] if suites else []
-
-    def starter(self) -> dict[str, str]:
-        """The stage; or the solution without what is to be written, where that is less than lies
-        between the two."""
-        own = self.own_starter
-        return self._with_test(stages.patched(self.solution, own) if own.exists() else self.start.files)
+    def harness(self) -> str:
+        return harness_folder(self.folder, self.system).name
 
     @property
-    def own_starter(self) -> Path:
-        return stages.starter_diff(self.folder, self.system.language)
+    def binding(self) -> Path:
+        """The file that connects a C++ answer to the harness."""
+        own = self.folder / "answer.cpp"
+        return own if own.exists() else harness_folder(self.folder, self.system) / "answer.cpp"
 
-    def solved(self) -> dict[str, str]:
-        return self._with_test(self.solution.files)
+    @property
+    def test_filter(self) -> str:
+        """Selects the suites in its test file, except those of later steps."""
+        suites = re.findall(r"(?m)^TEST(?:_F)?\(\s*(\w*?(?:Step(\d+))?),", self.test.read_text("utf-8"))
+        return ":".join(f"{suite}.*" for suite, step in dict.fromkeys(suites) if int(step or 0) <= self.step)
 
-    def answered_wrong(self, wrong: Wrong) -> dict[str, str]:
-        return self._with_test(stages.patched(self.solution, self.folder / f"{wrong.name}.diff"))
+    @property
+    def failing_seeds(self) -> list[int]:
+        """The seeds that are known to catch a mistake."""
+        seeds = {self.seed, *(one.seed for one in self.wrong if (one.step or self.last_step) <= self.step)}
+        return sorted(seed for seed in seeds if seed is not None)
 
     @property
     def title_of_page(self) -> str:
-        return (stages.ROOT / "src" / self.page).read_text().split("\n", 1)[0].removeprefix("# ")
+        return (ROOT / "src" / self.page).read_text("utf-8").split("\n", 1)[0].removeprefix("# ")
 
     @property
-    def test(self) -> Path:
-        """Its unit tests, in C++ for a core in any language."""
-        return self.folder / self.system.test
+    def own_starter(self) -> Path:
+        return starter_diff(self.folder, self.language)
 
-    def _with_test(self, files: dict[str, str]) -> dict[str, str]:
-        """Only what is compiled has them beside it, unless it has steps."""
-        return files if self.system.run or self.step else {**files, self.test.name: self.test.read_text()}
+    def starter(self) -> dict[str, str]:
+        own = self.own_starter
+        return (patched(self.solution.files, own) if own.exists() else self.start.files) | self.support
 
+    def solved(self) -> dict[str, str]:
+        return self.solution.files | self.support
 
-def read_exercises(language: str = stages.CPP, folder: Path = stages.SYSTEMS) -> dict[str, Exercise]:
-    """All of exercises/ that can be done in this language, by name, in the order in which they are
-    to be done. Raises Broken."""
-    found = []
-    for place in sorted(folder.iterdir()):
-        if not (place / "stages.toml").exists():
-            continue
-        system = stages.read_system(place.name, language, folder)
-        found += [read_exercise(system, file) for file in sorted(place.glob("*/exercise.toml"))]
-    found = [exercise for exercise in found if exercise is not None]
-    book = (stages.ROOT / "src" / "SUMMARY.md").read_text()
-    found.sort(key=lambda one: (book.find(one.page), one.system.name != one.system.simulator,
-                                one.system.stages.index(one.start)))
-    return {exercise.name: exercise for exercise in found}
+    def files_of(self, variant: Variant) -> dict[str, str]:
+        if variant.stage:
+            return stage_named(variant.stage, self.stages).files | self.support
+        if not variant.edits:
+            return patched(self.solution.files, self.folder / f"{variant.name}.diff") | self.support
+        try:
+            return diffs.edit(variant.edits, self.solution.files) | self.support
+        except ValueError as error:
+            raise Broken(f"{self.name}: an edit of {variant.name} does not apply: {error}") from error
 
 
-def read_exercise(system: stages.System, file: Path, step: int = 1) -> Exercise | None:
-    """None when it cannot be done in the system's language."""
+def harness_folder(exercise: Path, system: str) -> Path:
+    return exercise if (exercise / "harness.cpp").exists() else exercise.parent / "harness" / system
+
+
+def stage_named(name: str, stages: tuple[Stage, ...]) -> Stage:
+    for stage in stages:
+        if stage.name == name:
+            return stage
+    raise Broken(f"there is no stage {name} with this exercise's files")
+
+
+def read_exercises(language: str = CPP, folder: Path = EXERCISES) -> dict[str, Exercise]:
+    """Those that are available in this language, by name, in the order of the book. Raises Broken."""
+    found = [read_exercise(file.parent, language) for file in sorted(folder.glob("*/exercise.toml"))]
+    return {exercise.name: exercise for exercise in sorted(filter(None, found), key=place_in_book)}
+
+
+def place_in_book(exercise: Exercise) -> tuple[int, int]:
+    book = exercise.folder.parents[1] / "src"
+    return ((book / "SUMMARY.md").read_text("utf-8").find(exercise.page),
+            (book / exercise.page).read_text("utf-8").find(f"exercise check {exercise.name}"))
+
+
+def read_exercise(folder: Path, language: str, step: int = 1) -> Exercise | None:
+    """None if it is not available in this language."""
+    file = folder / "exercise.toml"
+    table = read_toml(file)
+    if language != CPP and language not in table.get("in", {}):
+        return None
     try:
-        told = tomllib.loads(file.read_text())
-        languages = (stages.CPP, *told.get("in", {}))
-        if system.language not in languages:
-            return None
-        last_step = len(told.get("step", []))
-        if last_step:
-            told |= {"wrong": [], "breaks": ""} | told["step"][step - 1]
-            if system.language == "typescript":
-                told["hints"] = [steps.camel_case(hint) for hint in told["hints"]]
-        wrong = told["wrong"] if system.language == stages.CPP else []
-        told |= told.get("in", {}).get(system.language, {})
-        exercise = Exercise(
-            name=file.parent.name, system=system, folder=file.parent, title=told["title"],
-            start=system.stage(told["from"]), solution=system.stage(told["to"]),
-            where=told["where"], lines=told["lines"], minutes=told["minutes"],
-            level=told["level"], breaks=told["breaks"], page=told["page"], done=told["done"].strip(),
-            hints=tuple(hint.strip() for hint in told["hints"]),
-            wrong=tuple(Wrong(one["name"], one["about"], one["breaks"], one["passes_unit_tests"],
-                              one.get("seed"))
-                        for one in wrong),
-            languages=languages, step=step if last_step else 0, last_step=last_step,
-        )
-    except (OSError, tomllib.TOMLDecodeError, KeyError) as error:
-        raise stages.Broken(f"{file}: {error!r}") from error
+        exercise = exercise_of(table, folder, language, step if "step" in table else 0)
+    except (OSError, Broken) as error:
+        raise Broken(f"{file}: {error}") from error
+    except (KeyError, TypeError) as error:
+        raise Broken(f"{file}: a missing or unknown key, here or in stages.toml: {error}") from error
     for problem in problems_of(exercise):
-        raise stages.Broken(f"{file}: {problem}")
+        raise Broken(f"{file}: {problem}")
     return exercise
 
 
+def read_toml(file: Path) -> Table:
+    try:
+        return tomllib.loads(file.read_text("utf-8-sig"))
+    except (OSError, ValueError) as error:
+        raise Broken(f"{file}: {error}") from error
+
+
+def localized(table: Table, language: str) -> Table:
+    """Shared hints use snake_case names, which TypeScript spells differently."""
+    if language == "typescript" and "hints" in table:
+        table = table | {"hints": [steps.camel_case(hint) for hint in table["hints"]]}
+    return translated(table, language)
+
+
+def exercise_of(table: Table, folder: Path, language: str, step: int) -> Exercise:
+    root = folder.parents[1]
+    harness = harness_folder(folder, table["system"])
+    shared = {} if harness == folder else translated(read_toml(harness / "stages.toml"), language)
+    keys = shared | localized(table, language)
+    if step:
+        keys |= {"breaks": ""} | localized(table["step"][step - 1], language)
+    stages = usable = read_stages(keys, keys["files"], language, root)
+    if not {keys["from"], keys["to"]} <= {stage.name for stage in stages}:
+        usable += read_stages(shared, keys["files"], language, root)
+    return Exercise(
+        name=folder.name, folder=folder, title=keys["title"], system=keys["system"], language=language,
+        languages=(CPP, *table.get("in", {})), files=tuple(keys["files"]),
+        support={Path(path).name: (root / path).read_text("utf-8") for path in keys.get("support", [])},
+        main=keys.get("main", keys["files"][0]), links=tuple(keys.get("links", [])), test=folder / keys["tests"],
+        node=keys.get("node", ""), stages=stages,
+        start=stage_named(keys["from"], usable), solution=stage_named(keys["to"], usable),
+        where=keys["where"], lines=keys["lines"], minutes=keys["minutes"], level=keys["level"],
+        breaks=keys["breaks"], seed=keys.get("seed"),
+        seeds=keys.get("seeds", SEEDS) if language == CPP else keys.get("process-seeds", PROCESS_SEEDS),
+        page=keys["page"], done=keys["done"].strip(), hints=tuple(hint.strip() for hint in keys["hints"]),
+        wrong=tuple(Variant(**one) for one in table.get("wrong", [])),
+        correct=tuple(Variant(**one) for one in table.get("correct", [])),
+        step=step, last_step=len(table.get("step", [])),
+    )
+
+
 def problems_of(exercise: Exercise) -> list[str]:
-    """What the frame of the book asks of every exercise."""
-    problems = []
-    if exercise.level not in LEVELS:
-        problems.append(f"level is one of {', '.join(LEVELS)}")
-    if len(exercise.hints) != 3:
-        problems.append("there are three hints, each telling more")
-    if any(language not in stages.LANGUAGES for language in exercise.languages):
-        problems.append(f"a language is one of {', '.join(stages.LANGUAGES)}")
-    if exercise.step:  # its scripted tests tell one step from the next, not a promise
-        return problems
-    if exercise.system.language == stages.CPP:
-        problems += problems_of_wrong(exercise.wrong)
-    is_kept = exercise.breaks in exercise.start.keeps and not exercise.own_starter.exists()
-    if is_kept or exercise.breaks not in exercise.solution.keeps:
-        problems.append("the starter breaks a promise that the solution keeps")
-    return problems
-
-
-def problems_of_wrong(wrong: tuple[Wrong, ...]) -> list[str]:
-    problems = []
-    if len(wrong) < 2:
-        problems.append("there are two wrong answers")
-    if not any(one.passes_unit_tests for one in wrong):
-        problems.append("one of the wrong answers passes the unit tests")
-    return problems
+    variants = exercise.wrong + exercise.correct
+    rules = {
+        f"level must be one of {', '.join(LEVELS)}": exercise.level in LEVELS,
+        "there must be three hints": len(exercise.hints) == 3,
+        f"a language must be one of {', '.join(LANGUAGES)}": set(exercise.languages) <= set(LANGUAGES),
+        "an answer must be in one of the exercise's languages":
+            all(one.language in exercise.languages for one in variants),
+        "a wrong answer must break a promise or fail the unit tests":
+            all(one.breaks or not one.passes_unit_tests for one in exercise.wrong),
+    }
+    if not exercise.step:  # steps are told apart by their tests, not by a promise
+        is_kept = exercise.breaks in exercise.start.keeps and not exercise.own_starter.exists()
+        rules |= {
+            "there must be at least two wrong answers": len(exercise.wrong) >= 2,
+            "there must be a wrong answer that passes the unit tests":
+                any(one.passes_unit_tests for one in exercise.wrong),
+            "the starter must break a promise that the solution keeps":
+                not is_kept and exercise.breaks in exercise.solution.keeps,
+        }
+    return [rule for rule, holds in rules.items() if not holds]

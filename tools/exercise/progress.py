@@ -61,7 +61,7 @@ class Shown:
         done, of = int(step[1]), int(step[2])
         if of > self.usual and not self.is_long:
             self.is_long = True
-            self.say(f"The first time, the judge is built, too: {of} steps.\n")
+            self.say(f"The first run also builds the checker: {of} steps.\n")
         self.step = f"step {done} of {of}"
         if self.out.isatty():
             self.say(f"\r\033[K  {self.step}")

@@ -11,6 +11,7 @@
 #include "gtest/gtest.h"
 #include "messages_wire.hpp"
 #include "queue.hpp"
+#include "wire/to_json.hpp"
 
 namespace queue {
 
@@ -28,6 +29,21 @@ struct Tally {
 
   friend bool operator==(const Tally&, const Tally&) = default;
 };
+
+/// These two fail the test instead of throwing, because a browser has no exceptions.
+template <class T>
+T reply_as(const Result& result) {
+  if (const T* reply = std::get_if<T>(&result)) return *reply;
+  ADD_FAILURE() << "unexpected reply: " << wire::to_json(result);
+  return {};
+}
+
+template <class T>
+T first_task(const std::vector<T>& tasks) {
+  if (!tasks.empty()) return tasks.front();
+  ADD_FAILURE() << "the reply should contain a task, but is empty";
+  return {};
+}
 
 class Bench {
  public:
@@ -112,12 +128,12 @@ class Bench {
   }
 
   TaskId enqueue(const NewTask& task, const std::string& queue = "mail") {
-    return std::get<Enqueued>(done(Enqueue{queue, {task}})).tasks.at(0);
+    return first_task(reply_as<Enqueued>(done(Enqueue{queue, {task}})).tasks);
   }
 
   /// The tasks that are leased, each for ten seconds.
   std::vector<LeasedTask> lease(const std::string& worker = "ann", std::uint32_t max = 1) {
-    return std::get<Leased>(done(lease_command(worker, max))).tasks;
+    return reply_as<Leased>(done(lease_command(worker, max))).tasks;
   }
 
   static Lease lease_command(const std::string& worker = "ann", std::uint32_t max = 1,
@@ -126,7 +142,7 @@ class Bench {
   }
 
   Counts counts(const std::string& queue = "mail") {
-    return std::get<QueueInfo>(done(Inspect{queue})).counts;
+    return reply_as<QueueInfo>(done(Inspect{queue})).counts;
   }
 
   Tally tally(const std::string& queue = "mail") {
@@ -135,13 +151,13 @@ class Bench {
   }
 
   TaskInfo look(TaskId task, const std::string& queue = "mail") {
-    return std::get<TaskInfo>(done(Look{queue, task}));
+    return reply_as<TaskInfo>(done(Look{queue, task}));
   }
 
   /// Leases what is to be had in `queue` and gives it back, until no attempt is left.
   void fail_all_attempts(const std::string& queue = "mail") {
     while (true) {
-      const auto leased = std::get<Leased>(done(Lease{queue, "ann", 1, 10'000, 0})).tasks;
+      const auto leased = reply_as<Leased>(done(Lease{queue, "ann", 1, 10'000, 0})).tasks;
       if (leased.empty()) return;
       const LeasedTask& task = leased[0];
       EXPECT_TRUE(std::holds_alternative<Done>(done(Nack{queue, {task.task, task.lease}})));
@@ -214,7 +230,7 @@ inline void PrintTo(Refusal reason, std::ostream* out) { *out << wire::name_of(r
 inline Refusal refusal(const Result& result) {
   const Refused* refused = std::get_if<Refused>(&result);
   if (refused != nullptr) return refused->reason;
-  ADD_FAILURE() << "the command was carried out, and ought to be refused";
+  ADD_FAILURE() << "the command succeeded, but should have been rejected";
   return Refusal::bad_request;
 }
 

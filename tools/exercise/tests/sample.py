@@ -9,15 +9,11 @@ from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 
-import stages
 from exercises import Exercise, read_exercises
 
 TEXT = "one\ntwo\nthree\nfour\nfive\nsix\nseven\n"
 STAGES = """
-system = "toy"
 folder = "examples/toy/stages"
-files = ["toy.hpp", "toy.cpp"]
-test = "queue_test.cpp"
 
 [[stage]]
 name = "1-first"
@@ -33,6 +29,9 @@ keeps = ["kept", "more"]
 """
 EXERCISE = '''
 title = "Do more"
+system = "toy"
+files = ["toy.hpp", "toy.cpp"]
+tests = "toy_test.cpp"
 from = "1-first"
 to = "2-second"
 where = "toy.cpp"
@@ -66,9 +65,11 @@ class Sample(unittest.TestCase):
         self.addCleanup(folder.cleanup)
         self.root = Path(folder.name)
         self.exercises = self.root / "exercises"
-        self.write("exercises/toy/stages.toml", STAGES)
-        self.write("exercises/toy/more/exercise.toml", EXERCISE)
-        self.write("exercises/toy/more/queue_test.cpp", "a test\n")
+        self.write("exercises/harness/toy/stages.toml", STAGES)
+        self.write("exercises/more/exercise.toml", EXERCISE)
+        self.write("exercises/more/toy_test.cpp", "TEST(More, A) {}\nTEST(More, B) {}\nTEST_F(Most, C) {}\n")
+        self.write("src/SUMMARY.md", "page.md")
+        self.write("src/page.md", "exercise check more, exercise check a-later-one")
         self.write("examples/toy/stages/1-first/toy.hpp", TEXT)
         self.write("examples/toy/stages/1-first/toy.cpp", TEXT)
         self.write("examples/toy/stages/2-second/toy.hpp", TEXT)
@@ -84,11 +85,11 @@ class Sample(unittest.TestCase):
         self.assertIn(old, text)
         self.write(name, text.replace(old, new))
 
-    def system(self) -> stages.System:
-        return stages.read_system("toy", folder=self.exercises)
+    def extend(self, text: str) -> None:
+        self.write("exercises/more/exercise.toml", EXERCISE + text)
 
-    def exercise(self) -> Exercise:
-        return read_exercises(folder=self.exercises)["more"]
+    def exercise(self, language: str = "c++") -> Exercise:
+        return read_exercises(language, self.exercises)["more"]
 
 
 def words_of(call) -> tuple:

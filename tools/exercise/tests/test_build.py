@@ -16,6 +16,8 @@ import sample
 
 import build
 import progress
+from answers import Answer
+from exercises import read_exercises
 
 ENTRY = Path(sample.__file__).resolve().parents[1] / "exercise"
 
@@ -94,6 +96,10 @@ class Words(TestCase):
         self.assertEqual(tests.crashed, "a reason")
         self.assertFalse(tests.good)
 
+    def test_a_program_that_runs_no_test_or_exits_midway_does_not_pass(self):
+        for script in ("exit 0", "echo '[       OK ] Queue.A (0 ms)'; exit 1"):
+            self.assertFalse(self.with_program(script, build.run_tests).good)
+
     def test_a_campaign_is_read(self):
         said = ("""echo '{"seed":3,"checker":"kept","what":"one"}'
                 echo '{"seed":5,"checker":"kept","what":"two"}'
@@ -123,23 +129,28 @@ class Words(TestCase):
 
 
 class Building(TestCase):
-    def test_many_cores_are_built_in_one_go_and_each_error_is_told_of_its_own(self):
-        asked = []
+    def setUp(self):
+        self.folder = Path(self.enterContext(TemporaryDirectory()))
+        self.enterContext(mock.patch.object(build, "BUILD", self.folder))
+        self.compiled = self.enterContext(mock.patch.object(build, "compiled", return_value=(0, "")))
+        self.cpp = Answer(read_exercises()["retry"], self.folder / "a")
+        self.python = Answer(read_exercises("python")["retry"], self.folder / "b")
 
-        def compiled(targets, cores):
-            asked.append(targets)
-            return (1, "b.cpp:1: error: no") if "mine_b_sim" in targets else (0, "")
-
-        with mock.patch.object(build, "configured", lambda: ""), \
-                mock.patch.object(build, "compiled", compiled):
-            built = build.build_all({"a": True, "b": False})
-        self.assertEqual(asked[0], ["mine_a_sim", "mine_a_test", "mine_b_sim"])
-        self.assertEqual((built["a"].error, built["b"].error), ("", "b.cpp:1: error: no"))
+    def test_answers_are_built_together_and_known_targets_need_no_cmake(self):
+        (self.folder / "build.ninja").write_text("\nbuild exercises/mine_a: x\nbuild exercises/exercise_queue: x")
+        with mock.patch.object(build, "ALONE", "/no/such/program"):
+            self.assertEqual(build.build([self.cpp, self.python, self.python]).error, "")
+        self.compiled.assert_called_once_with(["exercises/mine_a", "exercises/exercise_queue"], 3)
 
     def test_what_cmake_says_is_told(self):
-        with mock.patch.object(build, "configured", lambda: "CMake Error: no compiler"):
-            self.assertIn("no compiler", build.build("a").error)
-            self.assertIn("no compiler", build.build_program("a", "broker").error)
+        with mock.patch.object(build, "configured", lambda targets: "CMake Error: no compiler"):
+            self.assertIn("no compiler", build.build([self.cpp]).error)
+
+    def test_a_prebuilt_package_builds_nothing_and_rejects_cpp(self):
+        (self.folder / "PREBUILT").touch()
+        self.assertEqual(build.build([self.python], ["a/node"]).error, "")
+        self.assertIn("source checkout with a compiler", build.build([self.cpp]).error)
+        self.compiled.assert_not_called()
 
 
 class Shown(TestCase):
@@ -155,7 +166,7 @@ class Shown(TestCase):
 
     def test_a_long_build_says_that_it_is_one_and_how_far_it_is(self):
         lines = self.shown(100).splitlines()
-        self.assertIn("the judge is built, too: 100 steps", lines[0])
+        self.assertIn("also builds the checker: 100 steps", lines[0])
         self.assertEqual(lines[1:4], ["  step 10 of 100", "  step 20 of 100", "  step 30 of 100"])
         self.assertEqual(len(lines), 11)
 

@@ -1,6 +1,8 @@
 """What check and prove make of what a build, the tests and the simulator said. Nothing is built."""
 
 import contextlib
+from dataclasses import replace
+from functools import partial
 from pathlib import Path
 from tempfile import TemporaryDirectory
 from unittest import TestCase, mock
@@ -12,7 +14,9 @@ import check
 import commands
 import crashes
 import mine
-from exercises import read_exercises
+import prove
+from answers import Answer
+from exercises import Variant, read_exercises
 
 EXERCISES = read_exercises()
 WORKER_DIES = EXERCISES["worker-dies"]
@@ -40,7 +44,7 @@ class Check(TestCase):
         with contextlib.ExitStack() as replaced:
             for target, name, value in [
                 (commands, "MINE", self.mine),
-                (build, "build", lambda name: built),
+                (build, "build", lambda *_: built),
                 (build, "run_tests", lambda name: tests),
                 (build, "simulate", self.simulate),
                 (build, "explain", lambda replay: f"explanation of seed {replay[-1]}"),
@@ -67,8 +71,8 @@ class Check(TestCase):
 
     def test_the_list_tells_what_the_last_check_said(self):
         good, broken = {}, {"first": verdict("no-task-lost")}
-        for changed, told in [(good, "solved"), (broken, "begun"), (good, "solved"),
-                              ({"built": build.Built("queue.cpp:1: error")}, "begun")]:
+        for changed, told in [(good, "solved"), (broken, "started"), (good, "solved"),
+                              ({"built": build.Built("queue.cpp:1: error")}, "started")]:
             self.check(**changed)
             _, listed = words_of(lambda: commands.show_list(EXERCISES, self.mine))
             self.assertRegex(listed, f"(?m)^worker-dies .* {told}$")
@@ -110,8 +114,8 @@ class Check(TestCase):
         tests = build.Tests(3, ["NobodyWaits", "Another"], first="x:7\n1 is not 2")
         status, said = self.check(tests=tests)
         self.assertEqual(status, 1)
-        self.assertIn("unit tests passed: 3 of 5\n  not NobodyWaits\n    | x:7\n    | 1 is not 2\n"
-                      "  not Another", said)
+        self.assertIn("unit tests passed: 3 of 5\n  failed  NobodyWaits\n    | x:7\n    | 1 is not 2\n"
+                      "  failed  Another", said)
 
     def test_a_program_that_ends_early_is_no_success(self):
         status, said = self.check(tests=build.Tests(2, [], "core::require: no such task"))
@@ -145,7 +149,7 @@ class Mine(TestCase):
 
     def make(self, name: str, program: str = "sim", built=build.Built()):
         with mock.patch.object(commands, "MINE", self.mine), \
-                mock.patch.object(build, "build_program", lambda name, program: built):
+                mock.patch.object(build, "build", lambda *_: built):
             return words_of(lambda: mine.make(EXERCISES.get(name), name, program, self.file))
 
     def test_an_unknown_name_is_refused(self):
@@ -161,25 +165,26 @@ class Mine(TestCase):
         commands.write_files(WORKER_DIES.starter(), self.mine / "worker-dies")
         self.assertEqual(self.make("worker-dies")[0], 0)
         program, *flags = self.file.read_text().splitlines()
-        self.assertTrue(program.endswith("build/release/exercises/mine_worker-dies_sim"))
-        self.assertEqual(flags, ["--promises", "3"])
+        self.assertTrue(program.endswith("build/release/exercises/mine_worker-dies"))
+        self.assertEqual(flags, ["--mine", "worker-dies", "--promises", "3"])
 
     def test_what_is_no_exercise_is_judged_by_all_promises(self):
         commands.write_files(WORKER_DIES.starter(), self.mine / "worker-dies.1")
         self.assertEqual(self.make("worker-dies.1")[0], 0)
-        self.assertEqual(len(self.file.read_text().splitlines()), 1)
+        self.assertNotIn("--promises", self.file.read_text())
 
-    def test_the_broker_gets_no_flags(self):
+    def test_the_broker_runs_it_as_a_process(self):
         commands.write_files(WORKER_DIES.starter(), self.mine / "worker-dies")
         self.assertEqual(self.make("worker-dies", "broker")[0], 0)
-        [program] = self.file.read_text().splitlines()
-        self.assertTrue(program.endswith("mine_worker-dies_broker"))
+        [program, _, core] = self.file.read_text().splitlines()
+        self.assertTrue(program.endswith("01-queue/broker"))
+        self.assertRegex(core, "mine_worker-dies'? core$")
 
     def test_no_broker_is_built_around_what_is_no_core(self):
         commands.write_files(EXERCISES["thumbnail"].starter(), self.mine / "thumbnail")
         status, said = self.make("thumbnail", "broker")
         self.assertEqual(status, 2)
-        self.assertIn("is no core", said)
+        self.assertIn("is not a core", said)
         self.assertEqual(self.make("thumbnail")[0], 0)
 
     def test_what_does_not_build_exits_with_3(self):
@@ -203,103 +208,96 @@ class InPython(TestCase):
 
     def test_fewer_seeds_judge_it_and_the_same_unit_tests(self):
         simulate = mock.Mock(side_effect=[verdict("no-task-lost", 200)])
-        run_tests = mock.Mock(return_value=build.Tests(4, ["X"]))
+        run_tests = mock.Mock(return_value=build.Tests(5))
         with mock.patch.object(commands, "MINE", self.mine), \
-                mock.patch.object(build, "build_shipped", lambda programs, tests: build.Built()), \
+                mock.patch.object(build, "build", lambda *_: build.Built()), \
                 mock.patch.object(build, "run_tests", run_tests), \
                 mock.patch.object(build, "explain", lambda replay: ""), \
                 mock.patch.object(build, "simulate", simulate):
             status, said = words_of(lambda: check.check(self.exercise))
         self.assertEqual(status, 1)
-        self.assertIn("unit tests passed: 4 of 5", said)
-        [program, core] = run_tests.call_args.args[0]
-        self.assertTrue(program.endswith("process_worker-dies_test"))
+        self.assertIn("unit tests passed: 5 of 5", said)
+        [program, _, core, *_] = run_tests.call_args.args[0]
+        self.assertTrue(program.endswith("exercise_queue"))
         self.assertEqual(core, self.core)
         self.assertIn("promises kept: 2 of 3, in 200 runs", said)
         self.assertIn("./lab replay queue --mine worker-dies --seed 42", said)
         simulator, promises, first, last = simulate.call_args_list[0].args[:4]
-        self.assertEqual(simulator[1:], ["--core", self.core])
+        self.assertEqual(simulator[1:3], ["--core", self.core])
         self.assertEqual((promises, first, last), (3, 0, 199))
 
     def test_the_programs_of_lab_get_the_command(self):
-        for program, promises in [("sim", ["--promises", "3"]), ("broker", [])]:
+        for program, path, flags in [("sim", "exercises/exercise_queue", ["--mine", "worker-dies", "--promises", "3"]),
+                                     ("broker", "examples/01-queue/broker", [])]:
             file = self.mine / program
             with mock.patch.object(commands, "MINE", self.mine), \
-                    mock.patch.object(build, "build_shipped", lambda programs: build.Built()):
+                    mock.patch.object(build, "build", lambda *_: build.Built()):
                 self.assertEqual(mine.make(self.exercise, "worker-dies", program, file), 0)
             words = file.read_text().splitlines()
-            shipped = build.BUILD / self.exercise.system.any_core[program]
-            self.assertEqual(words, [str(shipped), "--core", self.core, *promises])
+            shipped = build.BUILD / path
+            self.assertEqual(words, [str(shipped), "--core", self.core, *flags])
 
 
 class Claims(TestCase):
-    def judged(self, breaks: str, passes: bool, tests: build.Tests, found: build.Verdict) -> list:
-        with mock.patch.object(build, "run_tests", lambda name: tests), \
-                mock.patch.object(build, "simulate", lambda *_: found):
-            return (check.judge_tests("an answer", [], passes)
-                    + check.judge_answer("an answer", [], 3, breaks, 0, 499))
+    ANSWER = Answer(WORKER_DIES, Path("answer"))
 
-    def test_an_answer_that_is_as_it_says(self):
-        bad = build.Tests(1, ["X"])
-        self.assertEqual(self.judged("", True, build.Tests(5), verdict()), [])
-        self.assertEqual(self.judged("one-holder", False, bad, verdict("one-holder")), [])
+    def problems(self, claim, *verdicts, tests=build.Tests(5), explanation="why") -> str:
+        with mock.patch.object(build, "run_tests", lambda command: tests), \
+                mock.patch.object(build, "explain", lambda replay: explanation), \
+                mock.patch.object(build, "simulate", mock.Mock(side_effect=verdicts)):
+            return "\n".join(claim(self.ANSWER))
 
-    def test_an_answer_that_is_not(self):
-        good = build.Tests(5)
-        for claim, found, told in [
-            (("", True), (build.Tests(4, ["X"]), verdict()), "passes the unit tests"),
-            (("one-holder", False), (good, verdict("one-holder")), "fails the unit tests"),
-            (("one-holder", True), (good, verdict()), "breaks one-holder: it breaks []"),
-            (("one-holder", True), (good, verdict("no-task-lost")), "breaks one-holder"),
-            (("", True), (good, verdict("one-holder")), "keeps all promises"),
-            (("", True), (good, build.Verdict(500, crashed="gone")), "is judged: gone"),
-        ]:
-            with self.subTest(told):
-                [problem] = self.judged(*claim, *found)
-                self.assertIn(told, problem)
+    def test_a_correct_answer_passes_the_tests_and_keeps_every_promise(self):
+        claim = partial(prove.correct_problems, 500)
+        self.assertEqual(self.problems(claim, verdict()), "")
+        self.assertIn("should pass the unit tests", self.problems(claim, verdict(), tests=build.Tests(4, ["X"])))
+        self.assertIn("should keep one-holder", self.problems(claim, verdict("one-holder")))
+        self.assertIn("gone", self.problems(claim, build.Verdict(500, crashed="gone")))
+
+    def test_a_wrong_answer_breaks_the_promise_that_it_names(self):
+        claim = partial(prove.wrong_problems, Variant("", "", "one-holder"))
+        self.assertEqual(self.problems(claim, verdict("no-task-lost"), verdict("one-holder")), "")
+        self.assertIn("but breaks: nothing", self.problems(claim, verdict()))
+        self.assertIn("but breaks: no-task-lost", self.problems(claim, verdict("no-task-lost"), verdict()))
+        claim = partial(prove.wrong_problems, Variant("", "", passes_unit_tests=False))
+        self.assertIn("should fail the unit tests", self.problems(claim))
+
+    def test_a_wrong_answers_explanation_fits_one_screen(self):
+        claim = partial(prove.wrong_problems, Variant("", "", "one-holder"))
+        for lines, fits in ((0, False), (40, True), (41, False)):
+            self.assertEqual(self.problems(claim, verdict("one-holder"), explanation="x\n" * lines) == "", fits)
 
     def test_a_stage_keeps_what_it_says_and_breaks_the_next_promise_by_its_seed(self):
-        stage = WORKER_DIES.solution  # 2-lease
-        whole = verdict()
-        named = build.Verdict(1, {**whole.broke, stage.breaks: 1}, {stage.breaks: {}})
-        for results, told in [
-            ([whole, named], []),
-            ([verdict("one-holder"), named], ["keeps one-holder: task 4 was lost"]),
-            ([whole, whole], [f"breaks {stage.breaks} alone: []"]),
-            ([build.Verdict(500, {"payload-kept": 0}), named], ["is judged by"]),
-        ]:
-            with mock.patch.object(build, "simulate", mock.Mock(side_effect=results)):
-                problems = check.judge_stage("a stage", [], stage, 500)
-            self.assertEqual(len(problems), len(told), problems)
-            for problem, words in zip(problems, told):
-                self.assertIn(words, problem)
+        claim, next_one = partial(prove.stage_problems, 500), WORKER_DIES.solution.breaks
+        self.assertEqual(self.problems(claim, verdict(), verdict(next_one)), "")
+        self.assertIn("task 4 was lost", self.problems(claim, verdict("one-holder"), verdict(next_one)))
+        self.assertIn(f"should break only {next_one}", self.problems(claim, verdict(), verdict()))
+        self.assertIn("checked for", self.problems(claim, build.Verdict(500, {"payload-kept": 0}), verdict(next_one)))
 
-    def test_of_one_exercise_its_own_claims_are_tried(self):
-        names = [claim_of().name for claim_of in check.claims_of(["albums"])]
-        self.assertEqual(names, ["stage_store_1-one-node", "albums_starter", "albums_solution",
-                                 "albums_forgotten-in-memory", "albums_empty-not-missing",
-                                 "albums_empty-is-missing"])
+    def test_a_known_failing_seed_runs_even_beyond_the_range_of_a_check(self):
+        answer = Answer(replace(WORKER_DIES, seeds=10, seed=77, wrong=()), Path("answer"))
+        with mock.patch.object(build, "simulate", side_effect=[verdict(), verdict("one-holder")]) as simulate:
+            self.assertEqual(check.run_seeds(answer, tests_pass=True).broken(), ["one-holder"])
+        self.assertEqual([call.args[2:4] for call in simulate.call_args_list], [(0, 9), (77, 77)])
 
     def test_what_a_stage_sets_the_simulator_is_told(self):
-        simulator = check.compiled_simulator("albums", EXERCISES["albums"].solution)
-        self.assertEqual(simulator[1:], ["--set", "nodes=1"])
+        self.assertIn("--set nodes=1", " ".join(Answer(EXERCISES["albums"], Path("albums")).simulator()))
 
-    def test_prove_goes_on_after_a_problem_and_exits_with_1(self):
-        built = {claim.name: build.Built() for claim_of in check.claims_of()
-                 if (claim := claim_of()).is_compiled}
-        names = list(built)
-        built[names[0]] = build.Built("stage.cpp: error: no")
-        asked = []
+    def test_every_claim_has_a_unique_name_and_its_changes_apply(self):
+        claims = list(prove.claims_of(10))
+        self.assertEqual(len({claim.name for claim in claims if claim.files()}), len(claims))
+
+    def test_prove_builds_equal_code_once_and_continues_after_a_problem(self):
+        def built(answers):
+            return build.Built("error: no" if any("1-fifo" in one.folder.name for one in answers) else "")
+
         with TemporaryDirectory() as folder, \
-                mock.patch.object(check, "PROOF", Path(folder)), \
-                mock.patch.object(build, "build_all", lambda names: asked.append(names) or built), \
-                mock.patch.object(build, "build_shipped", lambda *_: build.Built("no Boost")), \
-                mock.patch.object(build, "run_tests", lambda name: build.Tests(1, ["X"])), \
-                mock.patch.object(check, "judge_stage", lambda *_: []), \
-                mock.patch.object(check, "judge_answer", lambda name, *_: [f"{name} is odd"]):
-            status, said = words_of(lambda: check.prove(10))
+                mock.patch.object(prove, "FOLDER", Path(folder)), \
+                mock.patch.object(build, "build", built), \
+                mock.patch.object(build, "run_tests", lambda command: build.Tests(1, ["X"])), \
+                mock.patch.object(build, "simulate", lambda *_: verdict()):
+            status, said = words_of(lambda: prove.prove(10, ["worker-dies"], ["c++"]))
         self.assertEqual(status, 1)
-        self.assertEqual([list(names_asked) for names_asked in asked], [names])
-        self.assertIn(f"not so: {names[0]} builds: stage.cpp: error: no", said)
-        self.assertIn("worker-dies_starter is odd", said)
-        self.assertIn("worker-dies_starter_python builds: no Boost", said)
+        self.assertIn("problem: worker-dies_starter does not build: error: no", said)
+        self.assertIn("problem: worker-dies_solution should pass the unit tests", said)
+        self.assertNotIn("retry", said)

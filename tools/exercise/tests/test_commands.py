@@ -28,10 +28,10 @@ class Commands(TestCase):
         _, before = words_of(lambda: commands.show_list(EXERCISES, self.mine))
         for name, exercise in EXERCISES.items():
             self.assertRegex(before, rf"(?m)^{name} +{exercise.level} +{exercise.minutes} minutes")
-        self.assertNotIn("begun", before)
+        self.assertNotIn("started", before)
         self.start()
         _, after = words_of(lambda: commands.show_list(EXERCISES, self.mine))
-        self.assertEqual([line.split()[0] for line in after.splitlines() if line.endswith("begun")],
+        self.assertEqual([line.split()[0] for line in after.splitlines() if line.endswith("started")],
                          ["worker-dies"])
 
     def test_start_writes_the_starter_and_tells_where_the_task_is(self):
@@ -66,29 +66,29 @@ class Commands(TestCase):
     def test_reset_begins_where_nothing_was(self):
         status, said = words_of(lambda: commands.reset(WORKER_DIES, self.mine))
         self.assertEqual(status, 0)
-        self.assertNotIn("What you had", said)
+        self.assertNotIn("Your previous code", said)
         self.assertTrue(self.place.is_dir())
 
     def test_hints_tell_more_one_after_the_other(self):
         said = [words_of(lambda n=n: commands.hint(WORKER_DIES, n))[1] for n in (1, 2, 3)]
         self.assertIn("What must the broker remember", said[0])
-        self.assertIn("./lab exercise hint worker-dies 2 tells more", said[0])
-        self.assertIn("worker-dies 3 tells more", said[1])
-        self.assertNotIn("tells more", said[2])
+        self.assertIn("Next hint: ./lab exercise hint worker-dies 2", said[0])
+        self.assertIn("worker-dies 3", said[1])
+        self.assertNotIn("Next hint", said[2])
         self.assertEqual(["std::map" in words for words in said], [False, True, False])
 
     def test_what_is_begun_is_known_by_its_files(self):
-        self.assertEqual(commands.begun("worker-dies", self.mine).system.language, "c++")
+        self.assertEqual(commands.begun("worker-dies", self.mine).language, "c++")
         for language in ("python", "typescript", "c++"):
             begun = commands.in_language("worker-dies", language)
             words_of(lambda begun=begun: commands.reset(begun, self.mine))
             found = commands.begun("worker-dies", self.mine)
-            self.assertEqual(found.system.language, language)
+            self.assertEqual(found.language, language)
             self.assertEqual(found.hints, begun.hints)
 
-    def test_what_cannot_be_done_in_a_language_is_refused_with_what_can(self):
-        with self.assertRaisesRegex(stages.Broken, "log cannot be done in python, but: .*worker-dies"):
-            commands.in_language("log", "python")
+    def test_what_cannot_be_done_in_a_language_is_rejected(self):
+        with self.assertRaisesRegex(stages.Broken, "log is not available in rust"):
+            commands.in_language("log", "rust")
 
     def test_solution_is_what_had_to_be_written_and_no_test(self):
         _, said = words_of(lambda: commands.solution(WORKER_DIES))

@@ -34,7 +34,7 @@ class Places(TestCase):
         source, program = self.folder / "node.cpp", str(self.folder / "sim")
         source.write_text(PROGRAM)
         subprocess.run(["g++", "-std=c++20", "-O2", "-g1", "-D_GLIBCXX_ASSERTIONS", source,
-                        ROOT / "exercises/crash_trace.cpp", "-o", program], check=True)
+                        ROOT / "exercises/harness/crash_trace.cpp", "-o", program], check=True)
         for how, line in [("throw", 5), ("index", 6), ("null", 7)]:
             with self.subTest(how):
                 at, caller = crashes.places(crashes.native_stack([program, how]), self.folder)

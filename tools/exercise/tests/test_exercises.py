@@ -2,6 +2,8 @@
 
 from sample import TEXT, Sample
 
+import diffs
+import export
 import stages
 from exercises import read_exercises
 
@@ -17,9 +19,9 @@ class Exercises(Sample):
         self.assertEqual(self.exercise().starter()["toy.cpp"], TEXT)
         solution = self.exercise().solution
         less = {name: text.replace("seven\n", "") for name, text in solution.files.items()}
-        self.write("exercises/toy/more/starter.diff",
-                   stages.difference(solution.files, less, solution.folder))
-        self.assertEqual(self.exercise().starter(), {**less, "queue_test.cpp": "a test\n"})
+        self.write("exercises/more/starter.diff",
+                   diffs.between(solution.files, less, solution.folder))
+        self.assertEqual(self.exercise().starter(), less)
         self.assertIn("def backoff_ms", read_exercises("python")["retry"].starter()["queue.py"])
 
     def test_what_an_exercise_must_have(self):
@@ -34,7 +36,7 @@ class Exercises(Sample):
             ('title = "Do more"', "title = Do more", "exercise.toml"),
         ]:
             with self.subTest(told):
-                self.change("exercises/toy/more/exercise.toml", old, new)
+                self.change("exercises/more/exercise.toml", old, new)
                 with self.assertRaisesRegex(stages.Broken, told):
                     self.exercise()
                 self.setUp()
@@ -45,43 +47,48 @@ class Exercises(Sample):
             self.assertIn(f"./lab exercise check {name}", page)
 
     def test_one_wrong_answer_is_not_enough(self):
-        file = self.exercises / "toy/more/exercise.toml"
+        file = self.exercises / "more/exercise.toml"
         whole = file.read_text()
         file.write_text(whole[: whole.rindex("[[wrong]]")])
         with self.assertRaisesRegex(stages.Broken, "two wrong answers"):
             self.exercise()
 
-    def test_they_stand_in_the_order_of_their_stages(self):
-        text = (self.exercises / "toy/more/exercise.toml").read_text()
-        self.write("exercises/toy/a-later-one/exercise.toml", text.replace("1-first", "2-second"))
-        self.change("exercises/toy/a-later-one/exercise.toml", 'to = "2-second"', 'to = "3-third"')
-        self.change(
-            "exercises/toy/stages.toml",
-            'keeps = ["kept", "more"]',
-            'keeps = ["kept"]\n\n[[stage]]\nname = "3-third"\ntitle = ""\nkeeps = ["kept", "more"]',
-        )
-        self.change("exercises/toy/more/exercise.toml", 'to = "2-second"', 'to = "3-third"')
-        self.write("examples/toy/stages/3-third/toy.hpp", TEXT)
-        self.write("examples/toy/stages/3-third/toy.cpp", TEXT)
+    def test_they_are_listed_in_the_order_of_the_book(self):
+        self.write("exercises/a-later-one/exercise.toml", (self.exercises / "more/exercise.toml").read_text())
         self.assertEqual(list(read_exercises(folder=self.exercises)), ["more", "a-later-one"])
 
-    def test_in_another_language_it_has_its_own_stages_and_hints_and_no_wrong_answers(self):
-        self.change("exercises/toy/stages.toml", "\n[[stage]]\nname = \"1",
-                    '\n[in.python]\nfiles = ["toy.py"]\nrun = "python3 {folder}/toy.py"\n'
-                    '\n[[stage]]\nname = "1')
+    def test_another_language_has_its_own_files_support_and_hints(self):
         self.assertEqual(read_exercises("python", self.exercises), {})
-        text = (self.exercises / "toy/more/exercise.toml").read_text()
-        own = '\n[in.python]\nwhere = "toy.py"\nhints = ["a", "b", "c"]\n'
-        self.write("exercises/toy/more/exercise.toml", text + own)
+        self.extend('[in.python]\nfiles = ["toy.py"]\nsupport = ["examples/toy/help.py"]\nhints = ["a", "b", "c"]')
+        self.write("examples/toy/help.py", "help\n")
         self.write("examples/toy/stages/1-first/toy.py", "1\n")
         self.write("examples/toy/stages/2-second/toy.py", "1\n2\n3\n")
-        exercise = read_exercises("python", self.exercises)["more"]
-        self.assertEqual((exercise.where, exercise.hints, exercise.wrong),
-                         ("toy.py", ("a", "b", "c"), ()))
-        self.assertEqual(exercise.starter(), {"toy.py": "1\n"})
+        self.assertEqual(self.exercise("python").hints, ("a", "b", "c"))
+        self.assertEqual(self.exercise("python").starter(), {"toy.py": "1\n", "help.py": "help\n"})
         self.assertEqual(self.exercise().languages, ("c++", "python"))
-        self.assertEqual(read_exercises("typescript", self.exercises), {})
 
-    def test_a_folder_without_stages_is_none_of_a_system(self):
-        self.write("exercises/other/notes.txt", "")
-        self.assertEqual(list(read_exercises(folder=self.exercises)), ["more"])
+    def test_the_filter_selects_the_suites_of_its_file_up_to_its_step(self):
+        self.assertEqual(self.exercise().test_filter, "More.*:Most.*")
+        self.assertEqual(read_exercises()["raft"].at_step(2).test_filter, "Step1.*:Step2.*")
+
+    def variant(self, source: str) -> str:
+        self.extend(f'[[correct]]\nname = "other"\nabout = ""\n{source}')
+        return self.exercise().files_of(self.exercise().correct[0])["toy.cpp"]
+
+    def test_an_answer_may_be_edits_or_a_stage(self):
+        self.assertEqual(self.variant('edits = [["2", "II"]]'), TEXT.replace("two", "II"))
+        self.assertEqual(self.variant('stage = "1-first"'), TEXT)
+
+    def test_a_mistake_in_an_answer_is_named(self):
+        for source, error in [('edits = [["six", "6"]]', "occurs 2 times"), ('edits = [["ten", ""]]', "occurs 0"),
+                              ("", "other.diff"), ("edit = []", "unknown key"), ('language = "python"', "languages")]:
+            with self.subTest(source), self.assertRaisesRegex(stages.Broken, error):
+                self.variant(source)
+
+    def test_the_export_has_what_a_check_needs(self):
+        exported = {one["name"]: one["languages"] for one in export.export()}
+        raft = exported["raft"]["python"]
+        self.assertEqual(raft["steps"][1]["starter"], raft["steps"][0]["solution"])
+        self.assertIn("raft_support.py", raft["support"])
+        self.assertIn("nodes=1", exported["albums"]["c++"]["steps"][0]["settings"])
+        self.assertIn(14, exported["worker-dies"]["c++"]["steps"][0]["failing_seeds"])

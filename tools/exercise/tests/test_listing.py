@@ -75,13 +75,12 @@ class Listing(TestCase):
 
 class Show(TestCase):
     def test_definitions_of_a_stage_or_all_of_it(self):
-        system = stages.read_system("queue")
-        _, one = words_of(lambda: commands.show(system, "2-lease", ["Queue::on_ack"]))
+        _, one = words_of(lambda: commands.show("2-lease", "c++", ["Queue::on_ack"]))
         self.assertEqual(one.count("Queue::on_ack"), 1)
-        _, whole = words_of(lambda: commands.show(system, "2-lease", []))
+        _, whole = words_of(lambda: commands.show("2-lease", "c++", []))
         self.assertIn("class Queue {", whole)
         self.assertIn(one.strip(), whole)
 
     def test_what_a_stage_does_not_define_is_named(self):
         with self.assertRaisesRegex(stages.Broken, "1-fifo defines no Queue::on_nack"):
-            commands.show(stages.read_system("queue"), "1-fifo", ["Queue::on_nack"])
+            commands.show("1-fifo", "c++", ["Queue::on_nack"])

@@ -77,8 +77,8 @@ def check_built(sources: list[Source]) -> Iterator[Problem]:
         if source.kind != ".cpp":
             continue
         path = PurePosixPath(source.path)
-        if path.match("exercises/*/*/*_test.cpp"):
-            continue  # a reader gets it, and it is built where they write
+        if path.match("exercises/*/*_test.cpp") or path.match("exercises/*/solution/*.cpp"):
+            continue  # exercise.toml names it
         texts = [cmake.get(str(folder / "CMakeLists.txt"), "") for folder in path.parents]
         texts += [text for name, text in cmake.items() if name.startswith("cmake/")]
         texts += [text for name, text in cmake.items() if PurePosixPath(name).parent == path.parent]

@@ -244,7 +244,7 @@ class Layout(unittest.TestCase):
         self.assertNotIn("not-built", rules_of_all(file, cmake))
 
     def test_the_unit_tests_of_an_exercise_are_built_beside_what_a_reader_writes(self):
-        self.assertNotIn("not-built", rules_of_all(Source("exercises/store/albums/store_test.cpp", "")))
+        self.assertNotIn("not-built", rules_of_all(Source("exercises/albums/store_test.cpp", "")))
 
 
 class Exemptions(unittest.TestCase):

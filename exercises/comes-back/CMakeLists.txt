@@ -1,0 +1,1 @@
+lab_harness(comes-back SOLUTION exercises/comes-back/solution)

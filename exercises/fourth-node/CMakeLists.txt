@@ -1,0 +1,1 @@
+lab_harness(fourth-node SOLUTION examples/02-store/core)

@@ -1,0 +1,40 @@
+// Calls an answer that consists of functions instead of a core. A `Call` is a described struct with
+// the arguments, the function's `name` and its `Result` type. A C++ answer is called directly. Any
+// other gets one JSON line per call, which calls.py or calls.ts serves.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "system/cores.hpp"
+#include "wire/json.hpp"
+
+namespace exercise {
+
+/// Selects an answer that runs as a process.
+void call_process(const child::Options& process, sys::Host host);
+
+/// Sends a line to that process and returns its reply. Exits if there is none.
+std::string exchange(const std::string& line);
+[[noreturn]] void reject_reply(const std::string& error, const std::string& line,
+                               const std::string& reply);
+
+/// The C++ answer's implementation, which use_answer() sets.
+template <class Call>
+auto& linked() {
+  static typename Call::Result (*function)(const Call&) = nullptr;
+  return function;
+}
+
+template <class Call>
+typename Call::Result call(const Call& arguments) {
+  if (linked<Call>() != nullptr) return linked<Call>()(arguments);
+  const std::string line = "[\"" + std::string(Call::name) + "\"," + wire::to_json(arguments) + "]";
+  const std::string reply = exchange(line);
+  auto result = wire::from_json<typename Call::Result>(reply);
+  if (!result) reject_reply(result.error().what, line, reply);
+  return std::move(*result);
+}
+
+}  // namespace exercise

@@ -1,0 +1,5 @@
+#include "harness.hpp"
+
+#include "system.hpp"
+
+exercise::Harness exercise::harness() { return harness_of<queue::Definition>(); }

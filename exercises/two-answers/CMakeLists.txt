@@ -1,0 +1,1 @@
+lab_harness(two-answers SOLUTION exercises/two-answers/solution)

@@ -1,0 +1,1 @@
+lab_harness(two-clocks SOLUTION exercises/two-clocks/solution)

@@ -1,0 +1,47 @@
+"""Describes the exercises as JSON, for the editor in the book's pages."""
+
+from exercises import Exercise, read_exercises
+from stages import LANGUAGES, ROOT, Table
+
+
+def export() -> list[Table]:
+    versions = {language: read_exercises(language) for language in LANGUAGES}
+    return [
+        {
+            "name": name,
+            "title": exercise.title,
+            "system": exercise.system,
+            "harness": exercise.harness,
+            "tests": str(exercise.test.relative_to(ROOT)),
+            "binding": str(exercise.binding.relative_to(ROOT)),
+            "links": exercise.links,
+            "languages": {language: version_of(versions[language][name]) for language in exercise.languages},
+        }
+        for name, exercise in versions[LANGUAGES[0]].items()
+    ]
+
+
+def version_of(exercise: Exercise) -> Table:
+    return {
+        "main": exercise.main,
+        "support": exercise.support,
+        "seeds": exercise.seeds,
+        "steps": [step_of(step) for step in exercise.all_steps()],
+    }
+
+
+def step_of(exercise: Exercise) -> Table:
+    return {
+        "step": exercise.step,
+        "title": exercise.solution.title if exercise.step else exercise.title,
+        "page": exercise.page,
+        "where": exercise.where,
+        "starter": {name: text for name, text in exercise.starter().items() if name in exercise.files},
+        "solution": exercise.solution.files,
+        "hints": exercise.hints,
+        "done": exercise.done,
+        "test_filter": exercise.test_filter,
+        "promises": exercise.solution.keeps,
+        "settings": exercise.solution.settings,
+        "failing_seeds": exercise.failing_seeds,
+    }

@@ -1,0 +1,152 @@
+"""Verifies the exercises themselves: each stage, starter and answer must behave as declared."""
+
+from collections.abc import Callable, Iterator, Sequence
+from dataclasses import dataclass, replace
+from functools import partial
+
+import build
+import check
+import commands
+from answers import Answer
+from exercises import Exercise, Variant, read_exercises
+from stages import CPP, LANGUAGES, ROOT, Broken, Stage
+
+FOLDER = ROOT / ".lab" / "exercise"
+PROCESS_SEEDS = 20
+SCREEN_LINES = 40
+
+
+@dataclass(frozen=True)
+class Claim:
+    name: str
+    exercise: Exercise
+    files: Callable[[], dict[str, str]]  # may raise Broken
+    problems: Callable[[Answer], Iterator[str]]
+
+
+def prove(seeds: int, names: Sequence[str] = (), languages: Sequence[str] = LANGUAGES) -> int:
+    """Verifies the named exercises, or all of them. Returns the exit code."""
+    problems = []
+    unpacked = []
+    folders: dict[object, str] = {}  # equal code is built once, as when a stage is also the next starter
+    for claim in claims_of(seeds, names, languages):
+        try:
+            files = claim.files()
+        except Broken as problem:
+            problems.append(str(problem))
+            continue
+        folder = FOLDER / folders.setdefault((claim.exercise.binding, *files.items()), claim.name)
+        commands.write_files(files, folder)
+        for stale in folder.glob("*_test.cpp"):
+            stale.unlink()
+        unpacked.append((claim, Answer(claim.exercise, folder)))
+    print(f"building for {len(folders)} answers ...", flush=True)
+    has_errors = build.build([answer for _, answer in unpacked]).error
+    for claim, answer in unpacked:
+        print(claim.name, flush=True)
+        error = build.build([answer]).error if has_errors else ""
+        found = [f"does not build: {error}"] if error else claim.problems(answer)
+        problems += [f"{claim.name} {problem}" for problem in found]
+    for line in problems:
+        print(f"problem: {line}")
+    print(f"problems: {len(problems)}" if problems else "every stage and answer behaves as declared")
+    return 1 if problems else 0
+
+
+def claims_of(seeds: int, names: Sequence[str] = (), languages: Sequence[str] = LANGUAGES) -> Iterator[Claim]:
+    for language in languages:
+        suffix, most = ("", seeds) if language == CPP else (f"_{language}", min(seeds, PROCESS_SEEDS))
+        seen: list[Stage] = []
+        for exercise in read_exercises(language).values():
+            if names and exercise.name not in names:
+                continue
+            claims = []
+            for stage in stages_of(exercise, with_unused=not names):
+                if stage not in seen:
+                    seen.append(stage)
+                    claims.append(claim_of_stage(exercise, stage, max(1, most // 2) if exercise.step else most))
+            for claim in (*claims, *claims_of_answers(exercise, most)):
+                yield replace(claim, name=f"{exercise.name}_{claim.name}{suffix}")
+
+
+def stages_of(exercise: Exercise, with_unused: bool) -> list[Stage]:
+    if exercise.step:
+        return [step.solution for step in exercise.all_steps()]
+    return [exercise.start, exercise.solution, *(exercise.stages if with_unused else ())]
+
+
+def claim_of_stage(exercise: Exercise, stage: Stage, seeds: int) -> Claim:
+    ending_there = replace(exercise, solution=stage)
+    return Claim(f"stage-{stage.name}", ending_there, ending_there.solved, partial(stage_problems, seeds))
+
+
+def claims_of_answers(exercise: Exercise, seeds: int) -> Iterator[Claim]:
+    steps = exercise.all_steps()
+    for step in steps:
+        number = f"-{step.step}" if step.step else ""
+        starter = Variant("starter", "", step.breaks, passes_unit_tests=False, seed=step.seed)
+        yield Claim(f"starter{number}", step, step.starter, partial(wrong_problems, starter))
+        yield Claim(f"solution{number}", step, step.solved, partial(test_problems, True))  # its stage runs the seeds
+    for variant in exercise.wrong + exercise.correct:
+        if variant.language == exercise.language:
+            step = exercise.at_step(variant.step) if variant.step else steps[-1]
+            is_wrong = variant in exercise.wrong
+            problems = partial(wrong_problems, variant) if is_wrong else partial(correct_problems, seeds)
+            yield Claim(variant.name, step, partial(step.files_of, variant), problems)
+
+
+def test_problems(passes: bool, answer: Answer) -> Iterator[str]:
+    tests = build.run_tests(answer.tests())
+    report = check.report_of(tests)
+    if tests.good != passes or tests.crashed:
+        yield f"should {'pass' if passes else 'fail'} the unit tests, but:\n{report}"
+    yield from length_problems(report)
+
+
+def length_problems(explanation: str) -> Iterator[str]:
+    if not 1 <= (lines := len(explanation.splitlines())) <= SCREEN_LINES:
+        yield f"should be explained in 1 to {SCREEN_LINES} lines, but gets {lines}"
+
+
+def promise_problems(seeds: int, answer: Answer) -> Iterator[str]:
+    keeps = answer.exercise.solution.keeps
+    verdict = build.simulate(answer.simulator(), len(keeps), 0, min(seeds, answer.exercise.seeds) - 1, "--first")
+    for promise, run in verdict.first.items():
+        yield f"should keep {promise}, but in seed {run['seed']}: {run['what']}"
+    if verdict.crashed or tuple(verdict.broke) != keeps:
+        yield f"should be checked for {keeps}, but: {verdict.crashed or tuple(verdict.broke)}"
+
+
+def stage_problems(seeds: int, answer: Answer) -> Iterator[str]:
+    yield from promise_problems(seeds, answer)
+    stage = answer.exercise.solution
+    if stage.breaks:
+        verdict = build.simulate(answer.simulator(), len(stage.keeps) + 1, stage.seed, stage.seed)
+        if verdict.broken() != [stage.breaks]:
+            yield f"should break only {stage.breaks} in seed {stage.seed}, but: {verdict.crashed or verdict.broken()}"
+
+
+def correct_problems(seeds: int, answer: Answer) -> Iterator[str]:
+    yield from test_problems(True, answer)
+    yield from promise_problems(seeds, answer)
+
+
+def wrong_problems(wrong: Variant, answer: Answer) -> Iterator[str]:
+    """Searches the seeds that a check runs, and stops at the first that breaks the declared promise."""
+    yield from test_problems(wrong.passes_unit_tests, answer)
+    if not wrong.breaks:
+        return
+    promises = len(answer.exercise.solution.keeps)
+    first, last = (0, answer.exercise.seeds - 1) if wrong.seed is None else (wrong.seed, wrong.seed)
+    others: set[str] = set()
+    while first <= last:
+        verdict = build.simulate(answer.simulator(), promises, first, last, "--first")
+        if not verdict.first:
+            break
+        seed = min(int(run["seed"]) for run in verdict.first.values())
+        if wrong.breaks in verdict.broken():
+            yield from length_problems(build.explain(build.replay_command(answer.simulator(), promises, seed)))
+            return
+        others.update(verdict.broken())
+        first = seed + 1
+    yield f"should break {wrong.breaks}, but breaks: {verdict.crashed or ', '.join(sorted(others)) or 'nothing'}"

@@ -14,6 +14,9 @@ option(LAB_PROGRAMS_ONLY "Build only the programs of the systems" OFF)
 option(LAB_FUZZ "Build the libFuzzer targets (clang)" OFF)
 
 include(cmake/lab.cmake)
+if(LAB_WASM)
+  include(cmake/wasm_libraries.cmake)
+endif()
 include(lib/system/system.cmake)
 
 add_subdirectory(lib)
@@ -26,6 +29,11 @@ if(NOT LAB_SIM_ONLY AND NOT LAB_PROGRAMS_ONLY)
   add_subdirectory(tests)
   add_subdirectory(bench)
   add_subdirectory(exercises)
+  add_subdirectory(web/modules)
+elseif(LAB_WASM)
+  add_link_options(-Wl,--strip-all)  # pages download these
+  add_subdirectory(exercises)
+  add_subdirectory(web/modules)
 endif()
 
 # `hunt` patches one file of these at a time, and recompiles only that file.

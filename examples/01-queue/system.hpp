@@ -32,6 +32,11 @@ struct View {
   }
 };
 
+/// For the `state` events of a replay, which would be too large with the tasks.
+constexpr auto describe(wire::Type<View>) {
+  return wire::record<122>("view", wire::field<1>("queues", &View::queues));
+}
+
 class AnyQueue : public core::Any<Protocol, View> {
  public:
   using core::Any<Protocol, View>::Any;

@@ -171,7 +171,7 @@ class Parser {
     if (a.explain && (a.command != Command::replay || a.trace || a.json)) {
       return fail("--explain is for replay, of a seed or a plan, as text");
     }
-    if (a.events && (a.command != Command::replay || a.trace || a.explain || a.about)) {
+    if (a.events && (a.command != Command::replay || a.trace || a.about)) {
       return fail("--events is for the whole replay of a seed or a plan");
     }
     if (a.until && !a.events) return fail("--until is for replay --events");

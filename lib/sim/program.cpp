@@ -128,8 +128,21 @@ class Runner {
       print_line("no promise was broken");
       return exit_good;
     }
-    std::printf("%s", explain(program_, *plan, *failure, arguments_.seed_seconds).c_str());
+    const std::string explanation = explain(program_, *plan, *failure, arguments_.seed_seconds);
+    if (arguments_.events) return print_events_of(*failure, explanation);
+    std::printf("%s", explanation.c_str());
     return exit_violated;
+  }
+
+  /// Records until just after the violation, but omits the minutes before a liveness deadline.
+  int print_events_of(const Failure& failure, const std::string& explanation) const {
+    print_line("{\"explanation\":" + wire::json_quoted(explanation) + "}");
+    std::fflush(stdout);  // the core may crash again
+    core::Instant until(failure.result.simulated + std::chrono::milliseconds(500));
+    if (!failure.plan.lines.empty()) {
+      until = std::min(until, failure.plan.lines.back().at + std::chrono::seconds(10));
+    }
+    return replay(failure.plan, arguments_.until.value_or(until));
   }
 
   std::vector<RunResult> run_all(Hashing hashing) const {
@@ -276,11 +289,14 @@ class Runner {
   int replay() const {
     const auto plan = load_plan();
     if (!plan) return refuse(plan.error());
-    const core::Instant until = arguments_.until.value_or(core::Instant::max());
-    if (arguments_.events) print_line(events_header(*plan, program_.promises));
+    return replay(*plan, arguments_.until.value_or(core::Instant::max()));
+  }
+
+  int replay(const Plan& plan, core::Instant until) const {
+    if (arguments_.events) print_line(events_header(plan, program_.promises));
     Transcript transcript = arguments_.events ? Transcript::of_events(to_stdout(), until)
                                               : Transcript(arguments_.json, to_stdout());
-    const auto result = program_.run(*plan, &transcript, Hashing::with);
+    const auto result = program_.run(plan, &transcript, Hashing::with);
     if (!result) return refuse(result.error());
     return end_replay(*result);
   }

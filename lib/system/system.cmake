@@ -8,7 +8,7 @@ function(lab_definition name library)
   # lib comes first, so that "core/client.hpp" means lib/core and not the system's core/.
   target_include_directories(${name}_any INTERFACE ${PROJECT_SOURCE_DIR}/lib ${folder})
   target_link_libraries(${name}_any INTERFACE ${library})
-  if(LAB_SIM_ONLY)
+  if(NOT TARGET child)
     return()
   endif()
   lab_library(${name}_child SOURCES ${CMAKE_CURRENT_FUNCTION_LIST_DIR}/use_process.cpp LINKS ${name}_any child)

@@ -3,12 +3,14 @@ lab_library(wire
   USES core)
 target_compile_options(wire PRIVATE -fno-exceptions)
 
-if(LAB_SIM_ONLY)
+if(LAB_SIM_ONLY AND NOT LAB_WASM)
   return()
 endif()
 
 # Boost.JSON is compiled here, from its headers, into json_parse.cpp; nothing else includes it.
-find_package(Boost 1.81 REQUIRED)
+if(NOT LAB_WASM)
+  find_package(Boost 1.81 REQUIRED)
+endif()
 lab_library(wire_json SOURCES json_parse.cpp json_read.cpp USES core wire LINKS Boost::headers)
 
 lab_test(wire_test SOURCES binary_test.cpp frame_test.cpp json_test.cpp trace_test.cpp LINKS wire_json)

@@ -10,11 +10,19 @@
 #include <optional>
 #include <utility>
 
+#include "core/require.hpp"
 #include "wire/json_value.hpp"
 
 // Boost.JSON is compiled here, as far as its parser needs: the whole of it takes twice as long.
 #if __has_include(<boost/json/detail/charconv/impl/from_chars.ipp>)  // since Boost 1.83
 #include <boost/json/detail/charconv/impl/from_chars.ipp>
+#endif
+
+#ifdef BOOST_NO_EXCEPTIONS  // WebAssembly. Invalid input is reported through error codes.
+void boost::throw_exception(const std::exception& error) { ::core::fail(error.what()); }
+void boost::throw_exception(const std::exception& error, const boost::source_location&) {
+  ::core::fail(error.what());
+}
 #endif
 
 namespace wire {

@@ -1,0 +1,34 @@
+// Replaces process.cpp in WebAssembly, where the page runs the command (web/engine/wasi.ts).
+#include "child/process.hpp"
+
+// The linker leaves these undefined, as imports.
+extern "C" {
+int lab_process_start();
+/// Returns the size of the response, which lab_process_read() then copies.
+std::size_t lab_process_ask(int process, const char* line, std::size_t size);
+void lab_process_read(char* response);
+void lab_process_stop(int process);
+}
+
+namespace child {
+
+std::expected<std::unique_ptr<Process>, std::string> Process::start(const Options& options) {
+  std::unique_ptr<Process> process(new Process(options));
+  process->command_ = lab_process_start();
+  return process;
+}
+
+Process::~Process() { lab_process_stop(command_); }
+
+std::expected<std::string, std::string> Process::ask(std::string_view line) {
+  const std::size_t size = lab_process_ask(command_, line.data(), line.size());
+  if (size > max_line_bytes) return std::unexpected("sent a line that is too long");
+  std::string response(size, '\0');
+  lab_process_read(response.data());
+  if (!response.ends_with('\n')) return std::unexpected("did not respond with a complete line");
+  response.pop_back();
+  if (response.contains('\n')) return std::unexpected("sent several lines in response to one");
+  return response;
+}
+
+}  // namespace child

@@ -1,0 +1,23 @@
+// The simulator in a page. See ../README.md.
+import type { Command, Output } from "./command.ts";
+import type { Run } from "./events.ts";
+import { type CallOptions, Remote } from "./remote.ts";
+import { type RunRequest, replay } from "./replay.ts";
+
+export { NotBuilt } from "./assets.ts";
+export type { Core } from "./command.ts";
+export { type Data, type Event, type Finding, type Message, parseRun, type Run } from "./events.ts";
+export { MAX_PLAN_LENGTH, type RunRequest, replayCommand } from "./replay.ts";
+
+// A reader's code has its own Worker, so that a long check does not block the playgrounds.
+const stages = new Remote<Command, Output>("worker.js");
+const answers = new Remote<Command, Output>("worker.js");
+
+export function execute(command: Command, options?: CallOptions): Promise<Output> {
+  return (command.core.flags.includes("--stage") ? stages : answers).call(command, options);
+}
+
+/** Runs a plan from its start. Rejects with a message for the reader, or with NotBuilt. */
+export function run(request: RunRequest): Promise<Run> {
+  return replay(execute, request);
+}

@@ -1,0 +1,113 @@
+"""Runs several copies of a Python program in one interpreter, as if each were a process.
+
+A browser cannot block on standard input. So the function that contains `for line in sys.stdin` is compiled as a
+generator, which the simulator resumes with each line.
+"""
+
+import ast
+import builtins
+import io
+import sys
+import traceback
+from collections.abc import Callable, Generator
+from types import CodeType, ModuleType
+from typing import Any
+
+Loop = Generator[None, str, None]
+NEXT_LINE = {"sys.stdin": "(yield)", "sys.stdin.buffer": "(yield).encode()"}
+
+
+class InputLoopToGenerator(ast.NodeTransformer):
+    loops = 0
+
+    def visit_For(self, node: ast.For) -> ast.AST:
+        line = NEXT_LINE.get(ast.unparse(node.iter))
+        if line is None:
+            return self.generic_visit(node)
+        self.loops += 1
+        receive = ast.parse(f"{ast.unparse(node.target)} = {line}").body
+        return ast.copy_location(ast.While(ast.Constant(True), receive + node.body, []), node)
+
+    def visit_FunctionDef(self, node: ast.FunctionDef) -> ast.AST:
+        before = self.loops
+        self.generic_visit(node)
+        if self.loops > before:
+            node.decorator_list.append(ast.Name("__input_loop__", ast.Load()))
+        self.loops = before
+        return node
+
+
+class Log(io.TextIOBase):
+    def __init__(self, log: Callable[[str], None]) -> None:
+        self.log = log
+
+    def write(self, text: str) -> int:
+        self.log(text)
+        return len(text)
+
+
+class Program:
+    def __init__(self, main: str, files: dict[str, str]) -> None:
+        self.main = main
+        self.files = files
+        self.compiled: dict[str, CodeType] = {}
+
+    def code_of(self, file: str) -> CodeType:
+        if file not in self.compiled:
+            tree = InputLoopToGenerator().visit(ast.parse(self.files[file], file))
+            self.compiled[file] = compile(ast.fix_missing_locations(tree), file, "exec")
+        return self.compiled[file]
+
+    def spawn(self, log: Callable[[str], None]) -> Callable[[str], str]:
+        return Process(self, log).ask
+
+    def describe_last_error(self) -> str:
+        error = sys.last_value
+        frames = [(frame.filename, frame.lineno) for frame in traceback.extract_tb(sys.last_traceback)]
+        if isinstance(error, SyntaxError):
+            frames = [(error.filename or "", error.lineno)]
+        places = [
+            f"  {file}:{line}: {''.join(self.files[file].splitlines()[line - 1 : line]).strip()}"
+            for file, line in dict.fromkeys(reversed(frames))
+            if file in self.files and line
+        ]
+        return "\n".join([traceback.format_exception(error)[-1].strip(), *places[:4]])
+
+
+class Process:
+    def __init__(self, program: Program, log: Callable[[str], None]) -> None:
+        self.program = program
+        self.modules: dict[str, ModuleType] = {}
+        self.loops: list[Loop] = []
+        self.builtins = vars(builtins) | {"__import__": self.import_module, "__input_loop__": self.input_loop}
+        self.output = io.BytesIO()
+        self.stdout = io.TextIOWrapper(self.output, "utf-8", write_through=True)
+        sys.argv = [program.main]
+        sys.stdin, sys.stdout, sys.stderr = io.TextIOWrapper(io.BytesIO()), self.stdout, Log(log)
+        self.load("__main__", program.main)
+        if not self.loops:
+            raise RuntimeError(f"{program.main} does not read its input. Restore the starter's last lines.")
+        next(self.loops[0])
+        self.streams = sys.stdout, sys.stderr  # the program may have redirected them
+
+    def input_loop(self, function: Callable[..., Loop]) -> Callable[..., None]:
+        return lambda *args, **keywords: self.loops.append(function(*args, **keywords))
+
+    def import_module(self, name: str, *args: Any) -> ModuleType:
+        if f"{name}.py" not in self.program.files:
+            return __import__(name, *args)
+        return self.modules.get(name) or self.load(name, f"{name}.py")
+
+    def load(self, name: str, file: str) -> ModuleType:
+        module = self.modules[name] = sys.modules[name] = ModuleType(name)  # dataclasses look it up there
+        vars(module).update(__builtins__=self.builtins, __file__=file)
+        exec(self.program.code_of(file), vars(module))
+        return module
+
+    def ask(self, line: str) -> str:
+        sys.stdout, sys.stderr = self.streams
+        self.loops[0].send(line + "\n")
+        response = self.output.getvalue()
+        self.output.seek(0)
+        self.output.truncate()
+        return response.decode()

@@ -1,0 +1,78 @@
+// Calls a function in a Worker, one request at a time, and replaces the Worker if it hangs.
+import { assetUrl, NotBuilt } from "./assets.ts";
+
+type Reply<Result> = { alive: true } | { result: Result } | { error: string; isNotBuilt: boolean };
+
+export interface CallOptions {
+  signal?: AbortSignal;
+  /** The longest pause between signs of progress. Downloads, which precede the first, do not count. */
+  timeoutSeconds?: number;
+}
+
+const HEARTBEAT_MS = 250;
+
+export class Remote<Request, Result> {
+  readonly #script: string;
+  #worker: Worker | undefined;
+  #previous: Promise<unknown> = Promise.resolve();
+
+  constructor(script: string) {
+    this.#script = script;
+  }
+
+  call(request: Request, options: CallOptions = {}): Promise<Result> {
+    const result = this.#previous.then(() => this.#send(request, options));
+    this.#previous = result.catch(() => {});
+    return result;
+  }
+
+  async #send(request: Request, { signal, timeoutSeconds = 30 }: CallOptions): Promise<Result> {
+    signal?.throwIfAborted();
+    this.#worker ??= new Worker(assetUrl(this.#script), { type: "module" });
+    const worker = this.#worker;
+    const { promise, resolve, reject } = Promise.withResolvers<Result>();
+    const terminate = (reason: unknown) => {
+      worker.terminate();
+      this.#worker = undefined;
+      reject(reason);
+    };
+    // Counting ticks ignores the time that a laptop spends asleep.
+    let silentSeconds: number | undefined;
+    const watchdog = setInterval(() => {
+      if (silentSeconds === undefined || ++silentSeconds <= timeoutSeconds) return;
+      terminate(new Error(`Stopped after ${timeoutSeconds} seconds without progress. Is there an endless loop?`));
+    }, 1000);
+    const abort = () => terminate(signal?.reason);
+    signal?.addEventListener("abort", abort);
+    worker.onerror = (event) => terminate(new Error(event.message ?? `${this.#script} could not be loaded.`));
+    worker.onmessage = ({ data }: MessageEvent<Reply<Result>>) => {
+      if ("alive" in data) silentSeconds = 0;
+      else if ("result" in data) resolve(data.result);
+      else if (data.isNotBuilt) reject(new NotBuilt(data.error));
+      else terminate(new Error(data.error)); // it may have cached a failed import
+    };
+    worker.postMessage(request);
+    return promise.finally(() => {
+      clearInterval(watchdog);
+      signal?.removeEventListener("abort", abort);
+    });
+  }
+}
+
+/** The Worker's side. The handler's first call to `alive` starts the timeout. */
+export function serve<Request, Result>(handle: (request: Request, alive: () => void) => Promise<Result>): void {
+  const reply = (message: Reply<Result>) => postMessage(message);
+  self.onmessage = async ({ data }: MessageEvent<Request>) => {
+    let due = 0;
+    const alive = () => {
+      if (performance.now() < due) return;
+      due = performance.now() + HEARTBEAT_MS;
+      reply({ alive: true });
+    };
+    try {
+      reply({ result: await handle(data, alive) });
+    } catch (error) {
+      reply({ error: error instanceof Error ? error.message : String(error), isNotBuilt: error instanceof NotBuilt });
+    }
+  };
+}

@@ -1,0 +1,113 @@
+// Runs a TypeScript program against the small part of Node that a core needs. The program listens
+// for lines on standard input, and the simulator calls that listener synchronously.
+import { Buffer } from "buffer/index.js";
+import isDeepStrictEqual from "fast-deep-equal/es6/index.js";
+import { transform } from "sucrase";
+import type { Files, Script } from "./command.ts";
+import type { Spawn } from "./wasi.ts";
+
+type Listener = (text: string) => void;
+type Module = (scope: object, fail: (error: unknown) => void) => void;
+
+const SCOPE = "exports, require, process, console, Buffer, importMeta";
+
+/** The wrapper stays on the first line, so stack traces have the reader's line numbers. */
+function compile(name: string, source: string): Module {
+  try {
+    const { code } = transform(source.replace(/^#!.*/, "").replaceAll("import.meta", "importMeta"), {
+      transforms: ["typescript", "imports"],
+      disableESTransforms: true,
+    });
+    const body = `try { ${code}\n} catch (error) { fail(error); }`;
+    // biome-ignore lint/security/noGlobalEval: running the reader's own code is the purpose
+    return globalThis.eval(`"use strict"; (async ({ ${SCOPE} }, fail) => { ${body} })\n//# sourceURL=answer/${name}`);
+  } catch (error) {
+    const { message, loc } = error as Error & { loc?: { line: number } };
+    const described = new SyntaxError(message.replace(/ \(\d+:\d+\)$/, ""));
+    throw Object.assign(described, { stack: loc ? `answer/${name}:${loc.line}` : "" });
+  }
+}
+
+function describe(error: unknown, files: Files): Error {
+  const frames = [...((error as Error | undefined)?.stack ?? "").matchAll(/answer\/([\w.-]+):(\d+)/g)];
+  const places = frames.map(([, name, line]) => `  ${name}:${line}: ${files[name]?.split("\n")[Number(line) - 1]?.trim()}`);
+  return new Error([String(error), ...[...new Set(places)].slice(0, 4)].join("\n"));
+}
+
+function format(value: unknown): string {
+  if (typeof value !== "object" || value instanceof Error) return String(value);
+  try {
+    return JSON.stringify(value, (_, part) => {
+      if (typeof part === "bigint") return String(part);
+      return part instanceof Map || part instanceof Set ? [...part] : part;
+    });
+  } catch {
+    return "[circular object]";
+  }
+}
+
+function nodeGlobals(main: string, listen: (listener: Listener) => void, print: Listener, log: Listener) {
+  const emitter = (wanted: string, ending: string) => ({
+    on(event: string, listener: Listener) {
+      if (event === wanted) listen((line) => listener(line + ending));
+      return this;
+    },
+    setEncoding() {
+      return this;
+    },
+  });
+  const builtins = new Map<string, object>([
+    ["node:readline", { createInterface: () => emitter("line", "") }],
+    ["node:util", { isDeepStrictEqual }],
+    ["node:buffer", { Buffer }],
+  ]);
+  const getBuiltinModule = (name: string): object => {
+    const module = builtins.get(name);
+    if (!module) throw new Error(`"${name}" cannot be imported in the browser.`);
+    return module;
+  };
+  const write = (...values: unknown[]) => log(`${values.map(format).join(" ")}\n`);
+  const streams = { stdin: emitter("data", "\n"), stdout: { write: print }, stderr: { write: log } };
+  return {
+    process: { argv: ["node", main], env: {}, getBuiltinModule, ...streams },
+    console: { ...console, log: write, error: write, warn: write, info: write, debug: write },
+    Buffer,
+  };
+}
+
+export function typescript({ main, files }: Script): Spawn {
+  const compiled = new Map<string, Module>();
+  const explained = (action: () => void) => {
+    try {
+      action();
+    } catch (error) {
+      throw describe(error, files);
+    }
+  };
+  return (log) => {
+    const listeners: Listener[] = [];
+    const printed: string[] = [];
+    const globals = nodeGlobals(main, (listener) => listeners.push(listener), (text) => printed.push(text), log);
+    const loaded = new Map<string, object>();
+    const require = (path: string): object => {
+      const name = path.replace(/^\.\//, "");
+      if (!Object.hasOwn(files, name)) return globals.process.getBuiltinModule(path);
+      const exports = loaded.get(name) ?? {};
+      if (loaded.has(name)) return exports;
+      loaded.set(name, exports);
+      if (!compiled.has(name)) compiled.set(name, compile(name, files[name]));
+      const errors: unknown[] = [];
+      compiled.get(name)?.({ ...globals, exports, require, importMeta: { main: name === main } }, (e) => errors.push(e));
+      if (errors.length > 0) throw errors[0];
+      return exports;
+    };
+    explained(() => require(main));
+    if (listeners.length === 0) throw new Error(`${main} does not read its input. Restore the starter's last lines.`);
+    return {
+      ask(line) {
+        for (const listener of listeners) explained(() => listener(line));
+        return printed.splice(0).join("");
+      },
+    };
+  };
+}

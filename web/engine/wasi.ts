@@ -1,0 +1,87 @@
+// Runs one command in a fresh WebAssembly instance, so nothing survives from the previous one.
+import { ConsoleStdout, File, OpenFile, PreopenDirectory, WASI } from "@bjorn3/browser_wasi_shim";
+import type { Command, Output } from "./command.ts";
+
+/** A running script. Both methods throw an Error whose message is for the reader. */
+export interface Process {
+  /** Feeds it a line, and returns what it wrote to standard output in response. */
+  ask(line: string): string;
+  stop?(): void;
+}
+
+/** Starts a script with fresh module-level variables. `log` is its standard error. */
+export type Spawn = (log: (text: string) => void) => Process;
+
+const MAX_STDOUT = 24 << 20; // about 150,000 events
+const MAX_STDERR = 8000;
+const CRASHED = 134;
+const encoder = new TextEncoder();
+
+function textSink(write: (text: string) => void): ConsoleStdout {
+  const decoder = new TextDecoder();
+  return new ConsoleStdout((bytes) => write(decoder.decode(bytes, { stream: true })));
+}
+
+/** The imports of lib/child/process_wasm.cpp. */
+function processImports(memory: () => ArrayBuffer, start: () => Process, alive: () => void) {
+  const processes = new Map<number, Process>();
+  const decoder = new TextDecoder();
+  let lastId = 0;
+  let response = new Uint8Array();
+  const imports = {
+    lab_process_start(): number {
+      processes.set(++lastId, start());
+      return lastId;
+    },
+    lab_process_ask(id: number, line: number, size: number): number {
+      alive();
+      response = encoder.encode(processes.get(id)?.ask(decoder.decode(new Uint8Array(memory(), line, size))));
+      return response.length;
+    },
+    lab_process_read: (target: number) => new Uint8Array(memory()).set(response, target),
+    lab_process_stop(id: number): void {
+      processes.get(id)?.stop?.();
+      processes.delete(id);
+    },
+  };
+  return { imports, running: processes };
+}
+
+/** A module linked in the page keeps its function names, so its stack says where it trapped. */
+function describeTrap(error: Error, stderr: string): string {
+  const names = [...(error.stack ?? "").matchAll(/^(?:\s+at )?(?:\S+\.wasm\.)?(\w+::.*?\w)\(/gm)].map((match) => match[1]);
+  const callers = [...new Set(names)].filter((name) => !/^(std|core|sim|testing)::/.test(name)).slice(0, 3);
+  const assertion = stderr.match(/(?:assertion .* failed|requirement failed): (.*)\s*$/)?.[1];
+  const cause = assertion ?? stderr.match(/\w+ was thrown/)?.[0] ?? error.message;
+  return [`The program crashed: ${cause}`, ...callers.map((name) => `  in ${name}`)].join("\n");
+}
+
+/** `alive` is called whenever the program makes visible progress. */
+export function runWasi(module: WebAssembly.Module, command: Command, spawn?: Spawn, alive = () => {}): Output {
+  const output: Output = { status: CRASHED, stdout: "", stderr: "" };
+  const log = (text: string) => {
+    output.stderr = (output.stderr + text).slice(-MAX_STDERR);
+  };
+  const print = (text: string) => {
+    alive();
+    if (output.stdout.length > MAX_STDOUT) throw new Error("This run has too many events to show. Shorten its plan.");
+    output.stdout += text;
+  };
+  const files = Object.entries(command.files ?? {}).map(([name, text]) => [name, new File(encoder.encode(text))] as const);
+  const streams = [new OpenFile(new File([])), textSink(print), textSink(log), new PreopenDirectory(".", new Map(files))];
+  const wasi = new WASI(["simulator", ...command.core.flags, ...command.args], [], streams, { debug: false });
+  const start = () => {
+    if (!spawn) throw new Error("--core needs a script.");
+    return spawn(log);
+  };
+  const { imports, running } = processImports(() => wasi.inst.exports.memory.buffer, start, alive);
+  const { exports } = new WebAssembly.Instance(module, { wasi_snapshot_preview1: wasi.wasiImport, env: imports });
+  try {
+    output.status = wasi.start({ exports: exports as { memory: WebAssembly.Memory; _start: () => void } });
+  } catch (error) {
+    if (!(error instanceof Error)) throw error;
+    output.crash = error.name === "Error" ? error.message : describeTrap(error, output.stderr);
+  }
+  for (const id of running.keys()) imports.lab_process_stop(id);
+  return output;
+}

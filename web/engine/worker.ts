@@ -1,0 +1,26 @@
+// Executes commands off the page's thread. An interpreter is downloaded when a script first needs it.
+import { assetUrl, cached, fetchAsset } from "./assets.ts";
+import type { Command, Output, Script } from "./command.ts";
+import { serve } from "./remote.ts";
+import { runWasi, type Spawn } from "./wasi.ts";
+
+const load = cached(async (name) => WebAssembly.compile(await (await fetchAsset(`${name}.wasm`)).arrayBuffer()));
+
+async function spawnerOf(script: Script): Promise<Spawn> {
+  if (script.language === "typescript") return (await import("./typescript.ts")).typescript(script);
+  const host = await (await fetchAsset("python_host.py")).text();
+  return (await import("./python.ts")).python(script, assetUrl("pyodide/"), host);
+}
+
+let last: { key: string; spawn: Spawn } | undefined;
+
+serve<Command, Output>(async (command, alive) => {
+  const { module, script } = command.core;
+  const program = typeof module === "string" ? await load(module) : module;
+  const key = JSON.stringify(script);
+  if (script && last?.key !== key) last = { key, spawn: await spawnerOf(script) };
+  alive();
+  return runWasi(program, command, last?.spawn, alive);
+});
+
+Error.stackTraceLimit = 50; // a trap is many frames below the reader's code

@@ -1,0 +1,57 @@
+# SYSTEM_stages: one simulator with every stage of a system, built on demand. See ../README.md.
+
+# Adds one core to the module. Every stage has a class of the same name, so each gets its own.
+function(lab_module_stage module namespace stage source class)
+  string(MAKE_C_IDENTIFIER ${class}_${stage} renamed)
+  cmake_path(GET source PARENT_PATH folder)
+  cmake_path(GET source STEM file)
+  set(target ${module}_${stage})
+  set(diff ${ARGN})
+  if(diff)
+    set(patched ${CMAKE_CURRENT_BINARY_DIR}/${target}.cpp)
+    add_custom_command(OUTPUT ${patched} COMMAND patch -s -o ${patched} ${source} ${diff} DEPENDS ${source} ${diff}
+      VERBATIM)
+    set(source ${patched})
+  endif()
+  add_library(${target} OBJECT EXCLUDE_FROM_ALL ${source} stage.cpp)
+  set_target_properties(${target} PROPERTIES EXPORT_COMPILE_COMMANDS OFF)  # linters see the original class
+  target_include_directories(${target} BEFORE PRIVATE ${folder})
+  target_compile_definitions(${target} PRIVATE ${class}=${renamed}
+    LAB_SYSTEM=${namespace} LAB_STAGE="${stage}" LAB_CORE_HEADER="${file}.hpp" LAB_CORE=${renamed})
+  target_link_libraries(${target} PRIVATE ${namespace}_any)
+  target_link_libraries(${module} PRIVATE ${target})
+endfunction()
+
+# The stages are `full` (the class SHIPPED), CLASS in each stages/*/FILE.cpp, and each variants/SYSTEM/*.diff.
+function(lab_module system namespace shipped file class)
+  set(module ${system}_stages)
+  lab_program(${module} SOURCES main.cpp stage.cpp LINKS ${namespace}_core ${namespace}_any_sim)
+  set_target_properties(${module} PROPERTIES EXCLUDE_FROM_ALL ON)
+  target_compile_definitions(${module} PRIVATE
+    LAB_SYSTEM=${namespace} LAB_STAGE="full" LAB_CORE_HEADER="${namespace}.hpp" LAB_CORE=${shipped})
+  file(GLOB stages ${PROJECT_SOURCE_DIR}/examples/*-${system}/stages)
+  file(GLOB variants variants/${system})
+  set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${stages} variants ${variants})
+  file(GLOB sources ${stages}/*/${file}.cpp)
+  foreach(source IN LISTS sources)
+    cmake_path(GET source PARENT_PATH folder)
+    cmake_path(GET folder FILENAME stage)
+    lab_module_stage(${module} ${namespace} ${stage} ${source} ${class})
+  endforeach()
+  file(GLOB diffs variants/${system}/*.diff)
+  foreach(diff IN LISTS diffs)
+    cmake_path(GET diff STEM stage)
+    file(STRINGS ${diff} header REGEX "^--- a/")
+    string(REPLACE "--- a" ${PROJECT_SOURCE_DIR} source ${header})
+    lab_module_stage(${module} ${namespace} ${stage} ${source} ${class} ${diff})
+  endforeach()
+endfunction()
+
+lab_module(queue queue Queue queue Queue)
+lab_module(store store Store store Store)
+lab_module(chat chat Chat chat Chat)
+lab_module(consensus raft Raft node Node)
+
+if(NOT LAB_WASM)  # for `./lab up`, which builds this target last
+  add_custom_target(book_web COMMAND ${PROJECT_SOURCE_DIR}/web/build USES_TERMINAL VERBATIM)
+endif()

@@ -204,7 +204,9 @@ std::expected<std::string, Problem> simulator_of(const Paths& paths, const std::
   for (const SystemSpec& one : catalog->systems) {
     const std::string& simulator = core == CoreKind::own ? one.simulator : one.any_core_simulator;
     if (simulator.empty()) continue;
-    if (one.name == system) return simulator;
+    if (one.name == system) {
+      return core == CoreKind::stage ? "web/modules/" + system + "_stages" : simulator;
+    }
     all += " " + one.name;
   }
   return std::unexpected(

@@ -74,7 +74,7 @@ std::expected<std::vector<SystemSpec>, Problem> choose(const Catalog& catalog,
                                                        const std::vector<std::string>& names);
 
 // The simulator of a system, as a path below a build folder: that of its own core, or that of any.
-enum class CoreKind { own, any };
+enum class CoreKind { own, any, stage };
 std::expected<std::string, Problem> simulator_of(const Paths& paths, const std::string& system,
                                                  CoreKind core = CoreKind::own);
 

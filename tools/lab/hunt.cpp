@@ -223,6 +223,7 @@ std::expected<Bug, Problem> asked_bug(const Paths& paths, const HuntOptions& opt
 
 // Any core is judged by what its system promises, in a simulator of its own.
 CoreKind core_kind_of(const std::vector<std::string>& arguments) {
+  if (std::ranges::count(arguments, "--stage") > 0) return CoreKind::stage;
   const auto is_its_flag = [](const std::string& word) {
     return word == "--core" || word == "--promises" || word == "--answer-seconds";
   };

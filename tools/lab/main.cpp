@@ -9,6 +9,7 @@
 
 #include "commands.hpp"
 #include "mine.hpp"
+#include "process.hpp"
 #include "terminal.hpp"
 
 namespace {
@@ -134,6 +135,14 @@ constexpr const char* any_core =
     "                             judged by the promises of its exercise, unless --promises says\n"
     "                             other ones. It exits with 3 when it does not build.";
 
+// web/open runs the same replay again, as events.
+int open_replay(const Paths& paths, const Asked& asked, std::vector<std::string> arguments) {
+  arguments.insert(arguments.begin() + 1, asked.system);
+  if (!asked.mine.empty()) arguments.insert(arguments.end(), {"--mine", asked.mine});
+  if (!asked.diff.empty()) arguments.insert(arguments.end(), {"--diff", asked.diff});
+  return report({become(paths.root / "web/open", arguments), {}});
+}
+
 // sim and replay take the simulator's own flags; only --diff is ours.
 void add_simulator(CLI::App& app, Asked& asked, const std::string& what, const std::string& about) {
   CLI::App* command = app.add_subcommand(what, about);
@@ -149,7 +158,9 @@ void add_simulator(CLI::App& app, Asked& asked, const std::string& what, const s
     for (const std::string& extra : command->remaining()) arguments.push_back(extra);
     const bool has_core = std::ranges::find(arguments, "--core") != arguments.end();
     if (has_core && !asked.mine.empty()) throw CLI::ExcludesError("--mine", "--core");
-    asked.command = [&asked, arguments](const Paths& paths) {
+    const bool opens = what == "replay" && std::erase(arguments, "--open") > 0;
+    asked.command = [&asked, arguments, opens](const Paths& paths) {
+      if (opens) return open_replay(paths, asked, arguments);
       if (!asked.mine.empty()) return simulate_mine(paths, asked.system, asked.mine, arguments);
       return asked.diff.empty() ? simulate(paths, asked.system, arguments)
                                 : simulate_with(paths, asked.system, asked.diff, arguments);
@@ -262,7 +273,8 @@ void add_proofs(CLI::App& app, Asked& asked) {
                 "simulate seeds with faults: --seeds A..B [--jobs N] [--json], --plan FILE");
   add_simulator(app, asked, "replay",
                 "one run as a transcript: --seed N [--json], --plan FILE or --trace FILE; of the "
-                "queue also --seed N --task N, what happened to one task as a story");
+                "queue also --seed N --task N, the history of one task. --stage NAME runs a stage, "
+                "and --open shows the run in a browser");
 
   add_linearize(app, asked);
   add_torture(app, asked);

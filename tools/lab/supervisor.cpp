@@ -309,6 +309,9 @@ std::string Supervisor::start(const std::vector<std::string>& words) {
       for (const ProcessSpec& process : spec.processes)
         place->children.emplace_back(process, paths_, all_lines_);
       ahead_.insert(ahead_.end(), spec.soon.begin(), spec.soon.end());
+      // The book starts first, but its modules take minutes.
+      std::ranges::stable_partition(ahead_,
+                                    [](const std::string& one) { return one != "book_web"; });
     } else if (phase_of(*place) == Phase::stopping) {
       return fmt::format("error {} is being stopped", spec.name);
     } else if (place->stage != Stage::up) {

@@ -26,7 +26,7 @@ bool is_source(const fs::path& file) {
 std::vector<std::string> source_files(const fs::path& root) {
   std::vector<std::string> files;
   for (const char* folder :
-       {"lib", "examples", "tools", "tests", "bench", "exercises", "playground", "cmake"}) {
+       {"lib", "examples", "tools", "tests", "bench", "exercises", "web/modules", "cmake"}) {
     if (!fs::is_directory(root / folder)) continue;
     for (const auto& entry : fs::recursive_directory_iterator(root / folder)) {
       if (entry.is_regular_file() && is_source(entry.path()))
@@ -65,7 +65,14 @@ int mutants(const Paths& paths, const std::vector<std::string>& arguments) {
 }
 
 int book(const Paths& paths, const BookOptions& options) {
-  if (options.what == "build") return run_command({"mdbook", "build"}, paths.root);
+  if (options.what == "build") {
+    const bool has_sources = needs_build(paths, {}).value_or(false);
+    const int web = has_sources ? run_command({"tools/setup/alone", "web/build"}, paths.root) : 0;
+    const int pages = run_command({"mdbook", "build"}, paths.root);
+    if (web == 0 || pages != 0) return pages;
+    return report({"book/ has the text, but not all playgrounds and editors.",
+                   {"Fix the error above, then run the command again."}});
+  }
   if (options.what != "serve") {
     std::vector<std::string> command = {(paths.root / "tools/book" / options.what).string()};
     if (options.live) command.emplace_back("--live");

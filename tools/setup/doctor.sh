@@ -94,6 +94,7 @@ doctor_packages() {
   doctor_set disks "the full disks of ./lab test real" "./lab test real installs it"
   doctor_set clang "./lab test unit, threads, fuzz" "./lab test unit installs it"
   doctor_set style "./lab fmt, tidy" "./lab tidy installs it"
+  doctor_set web "the playgrounds and editors" "./lab book build installs it"
   doctor_set cross "./lab test determinism" "./lab test determinism installs it"
   doctor_set browser "./lab test browser" "./lab test browser installs it"
   doctor_tools

@@ -11,8 +11,8 @@ sets_of_part() { # sets_of_part PART of ./lab test
     exercises) echo build unit exercise book ;; # the book's Node runs the cores in TypeScript
     real) echo build unit book api disks proxy ;;
     threads | fuzz) echo build unit clang ;;
-    determinism) echo build unit clang cross book ;;
-    browser) echo build book browser ;;
+    determinism) echo build unit clang web cross book ;;
+    browser | web) echo build exercise book web browser ;;
     lab) echo build book exercise ;;
     *) echo build book ;;
   esac
@@ -61,6 +61,7 @@ sets_of() {
   shift
   case " $* " in *' --mine '* | *' --mine='*) echo exercise ;; esac
   case " $* " in *' --engine'[\ =]*) sets_of_engine "$@" ;; esac
+  case "$command $* " in replay*' --open '*) echo book ;; esac
   case "$command ${1:-}" in
     # The book's Node runs it.
     "sim "* | "replay "* | "up "* | "torture "* | "exercise check")
@@ -77,7 +78,7 @@ sets_of() {
       esac
       ;;
     tidy | fmt) echo build unit style ;;
-    book) echo book build ;;
+    book) if [ "${1:-}" = build ]; then echo book build web; else echo book build; fi ;;
     bench)
       case ${1:-} in
         queue) echo build unit queues ;;

@@ -19,7 +19,10 @@ type Envelope = Pick<Message, "kind" | "from" | "to" | "body">;
 const SCRIPT_STEP_US = 1000;
 
 export function messagesOf(events: Event[], end: number, isScripted: boolean): Message[] {
-  const messages = [...(isScripted ? scriptedMessages(events) : peerMessages(events, end)), ...clientMessages(events, end)];
+  const messages = [
+    ...(isScripted ? scriptedMessages(events) : peerMessages(events, end)),
+    ...clientMessages(events, end),
+  ];
   return messages.sort((a, b) => a.sent - b.sent);
 }
 

@@ -19,7 +19,11 @@ export async function spawnerOf(script: Script): Promise<Spawn> {
 
 export async function execute(command: Command): Promise<Output> {
   const { module, script } = command.core;
-  return runWasi(typeof module === "string" ? await load(module) : module, command, script && (await spawnerOf(script)));
+  return runWasi(
+    typeof module === "string" ? await load(module) : module,
+    command,
+    script && (await spawnerOf(script)),
+  );
 }
 
 export function run(request: RunRequest): Promise<Run> {

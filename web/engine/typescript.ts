@@ -30,7 +30,9 @@ function compile(name: string, source: string): Module {
 
 function describe(error: unknown, files: Files): Error {
   const frames = [...((error as Error | undefined)?.stack ?? "").matchAll(/answer\/([\w.-]+):(\d+)/g)];
-  const places = frames.map(([, name, line]) => `  ${name}:${line}: ${files[name]?.split("\n")[Number(line) - 1]?.trim()}`);
+  const places = frames.map(
+    ([, name, line]) => `  ${name}:${line}: ${files[name]?.split("\n")[Number(line) - 1]?.trim()}`,
+  );
   return new Error([String(error), ...[...new Set(places)].slice(0, 4)].join("\n"));
 }
 
@@ -87,7 +89,12 @@ export function typescript({ main, files }: Script): Spawn {
   return (log) => {
     const listeners: Listener[] = [];
     const printed: string[] = [];
-    const globals = nodeGlobals(main, (listener) => listeners.push(listener), (text) => printed.push(text), log);
+    const globals = nodeGlobals(
+      main,
+      (listener) => listeners.push(listener),
+      (text) => printed.push(text),
+      log,
+    );
     const loaded = new Map<string, object>();
     const require = (path: string): object => {
       const name = path.replace(/^\.\//, "");
@@ -97,7 +104,9 @@ export function typescript({ main, files }: Script): Spawn {
       loaded.set(name, exports);
       if (!compiled.has(name)) compiled.set(name, compile(name, files[name]));
       const errors: unknown[] = [];
-      compiled.get(name)?.({ ...globals, exports, require, importMeta: { main: name === main } }, (e) => errors.push(e));
+      compiled.get(name)?.({ ...globals, exports, require, importMeta: { main: name === main } }, (e) =>
+        errors.push(e),
+      );
       if (errors.length > 0) throw errors[0];
       return exports;
     };

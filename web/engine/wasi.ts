@@ -49,7 +49,9 @@ function processImports(memory: () => ArrayBuffer, start: () => Process, alive: 
 
 /** A module linked in the page keeps its function names, so its stack says where it trapped. */
 function describeTrap(error: Error, stderr: string): string {
-  const names = [...(error.stack ?? "").matchAll(/^(?:\s+at )?(?:\S+\.wasm\.)?(\w+::.*?\w)\(/gm)].map((match) => match[1]);
+  const names = [...(error.stack ?? "").matchAll(/^(?:\s+at )?(?:\S+\.wasm\.)?(\w+::.*?\w)\(/gm)].map(
+    (match) => match[1],
+  );
   const callers = [...new Set(names)].filter((name) => !/^(std|core|sim|testing)::/.test(name)).slice(0, 3);
   const assertion = stderr.match(/(?:assertion .* failed|requirement failed): (.*)\s*$/)?.[1];
   const cause = assertion ?? stderr.match(/\w+ was thrown/)?.[0] ?? error.message;
@@ -67,8 +69,15 @@ export function runWasi(module: WebAssembly.Module, command: Command, spawn?: Sp
     if (output.stdout.length > MAX_STDOUT) throw new Error("This run has too many events to show. Shorten its plan.");
     output.stdout += text;
   };
-  const files = Object.entries(command.files ?? {}).map(([name, text]) => [name, new File(encoder.encode(text))] as const);
-  const streams = [new OpenFile(new File([])), textSink(print), textSink(log), new PreopenDirectory(".", new Map(files))];
+  const files = Object.entries(command.files ?? {}).map(
+    ([name, text]) => [name, new File(encoder.encode(text))] as const,
+  );
+  const streams = [
+    new OpenFile(new File([])),
+    textSink(print),
+    textSink(log),
+    new PreopenDirectory(".", new Map(files)),
+  ];
   const wasi = new WASI(["simulator", ...command.core.flags, ...command.args], [], streams, { debug: false });
   const start = () => {
     if (!spawn) throw new Error("--core needs a script.");

@@ -1,0 +1,109 @@
+// The checks of `./lab exercise check`: the scripted tests, then the seeds, then the first failure, shrunk.
+import { type Command, type Core, errorOf, type Output } from "../engine/command.ts";
+import { parseRun, type Run } from "../engine/events.ts";
+import type { Task } from "./exercise.ts";
+
+export interface Failure {
+  title: string;
+  details: string;
+  seed?: number;
+  run?: Run;
+}
+
+export interface Host {
+  execute(command: Command): Promise<Output>;
+  /** `fraction` is from 0 to 1, if it is known. */
+  progress(status: string, fraction?: number): void;
+  /** Called as soon as something fails, and again whenever more is known. */
+  failed(failures: Failure[]): void;
+  /** What the answer printed during the first command that failed, or else during the tests. */
+  printed(text: string): void;
+}
+
+const SAMPLE = 20; // after a failed test, only one seed in this many runs
+const BATCH_MS = 700;
+const MAX_BATCH = 100;
+const LISTED_TESTS = 8;
+
+/** "GrantsOneVote" becomes "Grants one vote". */
+function sentenceOf(name: string): string {
+  return name.replace(/(?<=.)(?:[A-Z]|(?<!\d)\d)/g, (letter) => ` ${letter.toLowerCase()}`);
+}
+
+function failureOfTests(output: Output): Failure | undefined {
+  const names = (pattern: RegExp) => [...output.stdout.matchAll(pattern)].map(([, name]) => sentenceOf(name));
+  const started = names(/\[ RUN +\] \w+\.(\w+)/g);
+  const failed = names(/\[ +FAILED +\] \w+\.(\w+) \(/g);
+  const error = errorOf(output) ?? (started.length === 0 ? "No test ran." : undefined);
+  if (error)
+    return { title: "Your code stopped with an error", details: `${error}\n\nTest: ${started.at(-1) ?? "none"}` };
+  if (output.status === 0) return undefined;
+  const first = output.stdout.match(/: Failure\n([\s\S]*?)\n(?:\[ |.*: Failure\n)/)?.[1] ?? "";
+  const others = failed.slice(1, LISTED_TESTS).map((name) => `\n  ${name}`);
+  if (failed.length > LISTED_TESTS) others.push(`\n  and ${failed.length - LISTED_TESTS} more`);
+  return {
+    title: `${failed.length} of ${started.length} tests failed. First: ${failed[0]}`,
+    details: first.trim().slice(0, 2000) + (others.length > 0 ? `\n\nAlso failed:${others.join("")}` : ""),
+  };
+}
+
+function failureOfSeeds(output: Output): Failure | undefined {
+  const error = errorOf(output);
+  if (error) return { title: "Your code stopped with an error in the simulator", details: error };
+  if (output.status === 0) return undefined;
+  const violation = output.stdout.match(/^\{"seed":.*/m);
+  if (!violation) return { title: "The simulator ended early", details: output.stderr };
+  const { seed, checker, what } = JSON.parse(violation[0]);
+  return { title: `Seed ${seed} breaks ${checker}`, details: what, seed: Number(seed) };
+}
+
+/** The known failing seeds, then batches that grow while they are quick. */
+function* batches(known: number[], seeds: number): Generator<{ range: string; done: number }> {
+  for (const seed of known) yield { range: `${seed}..${seed}`, done: 0 };
+  for (let done = 0, size = 1; done < seeds; ) {
+    const [start, end] = [performance.now(), Math.min(seeds, done + size)];
+    yield { range: `${done}..${end - 1}`, done };
+    done = end;
+    if (performance.now() - start < BATCH_MS) size = Math.min(2 * size, MAX_BATCH);
+  }
+}
+
+function explained(failure: Failure, output: Output, hasCluster: boolean): Failure {
+  const line = output.stdout.match(/^\{"explanation":[^\n]*/m);
+  if (!line) return failure;
+  const details: string = JSON.parse(line[0]).explanation;
+  const broken = details.match(/^broken: ([\w-]+)/m)?.[1];
+  const title = broken ? `Seed ${failure.seed} breaks ${broken}` : failure.title;
+  return { ...failure, title, details, run: hasCluster && !errorOf(output) ? parseRun(output.stdout) : undefined };
+}
+
+/** Returns whether the answer passed. */
+export async function check({ exercise, version, step }: Task, core: Core, host: Host): Promise<boolean> {
+  const settings = step.settings.flatMap((setting) => ["--set", setting]);
+  const simulate = (...args: string[]) => host.execute({ core, args: [...args, ...settings] });
+
+  host.progress("Running the tests…");
+  const tests = await host.execute({ core, args: ["test", `--gtest_filter=${step.test_filter}`, "--gtest_color=no"] });
+  host.printed(tests.stderr);
+  const failures = [failureOfTests(tests) ?? []].flat();
+  if (failures.length > 0) {
+    host.failed(failures);
+    if (step.step > 0 || errorOf(tests)) return false; // a step's tests already explain the mistake
+  }
+
+  const seeds = failures.length > 0 ? Math.ceil(version.seeds / SAMPLE) : version.seeds;
+  for (const { range, done } of batches(step.failing_seeds, seeds)) {
+    host.progress(`Simulating ${seeds.toLocaleString("en")} runs…`, done / seeds);
+    const output = await simulate("sim", "--seeds", range, "--first", "--json");
+    const failure = failureOfSeeds(output);
+    if (!failure) continue;
+    if (failures.length === 0) host.printed(output.stderr);
+    host.failed([...failures, failure]);
+    if (failure.seed === undefined) return false;
+    host.progress("Shrinking the failure…");
+    const shrunk = await simulate("replay", "--seed", String(failure.seed), "--explain", "--events");
+    host.failed([...failures, explained(failure, shrunk, exercise.harness === exercise.system)]);
+    return false;
+  }
+  return failures.length === 0;
+}

@@ -1,0 +1,73 @@
+// The Worker that compiles a C++ answer and links it with the exercise's checks.
+import { commands, Exit, type Tree } from "@yowasp/clang";
+import { cached, fetchGzipped } from "../engine/assets.ts";
+import type { Files } from "../engine/command.ts";
+import { serve } from "../engine/remote.ts";
+import { unpack } from "./archive.ts";
+import type { CppBuild } from "./exercise.ts";
+
+/** Without files, the request only downloads the compiler. */
+export interface Compilation {
+  build: CppBuild;
+  files?: Files;
+}
+
+export interface Compiled {
+  module?: WebAssembly.Module;
+  errors?: string;
+}
+
+const COMPILE = `-std=c++23 -fno-exceptions -O0 -w -ferror-limit=3 -ftemplate-backtrace-limit=2 -fno-color-diagnostics
+  -D_LIBCPP_HARDENING_MODE=_LIBCPP_HARDENING_MODE_DEBUG -nostdlibinc -isystem sysroot/c++ -idirafter sysroot/c
+  -Imy -c unit.cpp -o answer.o`.split(/\s+/);
+const LINK = `answer.o sysroot/crt1-command.o -Lsysroot -lc++ -lc++abi -lc -lwasi-emulated-signal
+  /usr/lib/wasm32-unknown-wasip1/libclang_rt.builtins.a --allow-undefined-file=lib/child/process_wasm.imports
+  --stack-first -z stack-size=1048576 --max-memory=1073741824 --strip-debug -o answer.wasm`.split(/\s+/);
+
+const archive = cached(async (name) =>
+  unpack(new Uint8Array(await (await fetchGzipped(`clang/${name}`)).arrayBuffer())),
+);
+
+async function treeOf(names: string[]): Promise<Tree> {
+  const root: Tree = {};
+  for (const [path, content] of (await Promise.all(names.map(archive))).flat()) {
+    const parts = path.split("/");
+    let folder = root;
+    for (const part of parts.slice(0, -1)) {
+      folder[part] ??= {};
+      folder = folder[part] as Tree;
+    }
+    folder[parts[parts.length - 1]] = content;
+  }
+  return root;
+}
+
+serve<Compilation, Compiled>(async ({ build, files }, alive) => {
+  const download = commands.clang(undefined, {}, { fetchProgress() {} });
+  const [tree] = await Promise.all([treeOf(["sysroot", build.archive]), download]);
+  if (!files) return {};
+  alive();
+  const decoder = new TextDecoder();
+  let errors = "";
+  const stderr = (bytes: Uint8Array | null) => {
+    if (bytes) errors += decoder.decode(bytes, { stream: true });
+  };
+  const options = { stderr, decodeASCII: false };
+  const sources = Object.keys(files).flatMap((name) => (name.endsWith(".cpp") ? [`my/${name}`] : []));
+  const unit = [...sources, build.binding].map((path) => `#include "${path}"\n`).join("");
+  try {
+    const flags = [...COMPILE, ...build.includes.map((folder) => `-I${folder}`)];
+    const compiled = await commands["clang++"](flags, { ...tree, my: files, "unit.cpp": unit }, options);
+    // The answer comes first, so that it replaces the shipped class of the same name.
+    const linked = await commands["wasm-ld"]([...LINK, ...build.objects], compiled, options);
+    return { module: await WebAssembly.compile(linked?.["answer.wasm"] as Uint8Array<ArrayBuffer>) };
+  } catch (error) {
+    if (!(error instanceof Exit)) throw error;
+    return {
+      errors: errors
+        .replace(/^In file included from .*\n/gm, "")
+        .replace(/(\.\/)?\bmy\//g, "")
+        .slice(0, 4000),
+    };
+  }
+});

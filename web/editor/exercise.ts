@@ -1,0 +1,52 @@
+// An exercise, as tools/exercise/export.py describes it.
+import type { Files } from "../engine/command.ts";
+
+export const LANGUAGES = { typescript: "TypeScript", python: "Python", "c++": "C++" };
+export type Language = keyof typeof LANGUAGES;
+
+export interface Step {
+  /** 0 if the exercise has no steps. */
+  step: number;
+  title: string;
+  where: string;
+  starter: Files;
+  hints: string[];
+  done: string;
+  test_filter: string;
+  promises: string[];
+  settings: string[];
+  failing_seeds: number[];
+}
+
+export interface Version {
+  main: string;
+  support: Files;
+  seeds: number;
+  steps: Step[];
+}
+
+/** How to build a C++ answer. The paths are inside the archive. */
+export interface CppBuild {
+  archive: string;
+  binding: string;
+  includes: string[];
+  objects: string[];
+}
+
+export interface Exercise {
+  name: string;
+  title: string;
+  system: string;
+  /** The system's name if the answer is a core. */
+  harness: string;
+  languages: Partial<Record<Language, Version>>;
+  cpp: CppBuild;
+}
+
+/** What the reader is working on. */
+export interface Task {
+  exercise: Exercise;
+  language: Language;
+  version: Version;
+  step: Step;
+}

@@ -1,0 +1,29 @@
+// <lab-exercise name="raft" step="2">: see ../README.md.
+import "./editor.css";
+import { fetchAsset, NotBuilt } from "../engine/assets.ts";
+import { element } from "./dom.ts";
+import { Editor } from "./editor.ts";
+
+const RETRY_MS = 5000;
+const NOT_BUILT = "This editor is not built yet. It will appear here once ./lab up or ./lab book build has built it.";
+
+class ExerciseElement extends HTMLElement {
+  constructor() {
+    super();
+    this.addEventListener("keydown", (event) => event.stopPropagation()); // mdBook has single-key shortcuts
+  }
+
+  /** theme/playground.js calls this when the element scrolls into view. */
+  async start(): Promise<void> {
+    try {
+      const response = await fetchAsset(`exercises/${this.getAttribute("name")}.json`);
+      new Editor(this, await response.json(), Number(this.getAttribute("step")));
+    } catch (error) {
+      if (!(error instanceof NotBuilt)) throw error;
+      if (this.textContent !== NOT_BUILT) this.replaceChildren(element("p", { role: "status" }, NOT_BUILT));
+      setTimeout(() => this.start(), RETRY_MS);
+    }
+  }
+}
+
+customElements.define("lab-exercise", ExerciseElement);

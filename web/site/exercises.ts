@@ -1,0 +1,94 @@
+// What the editor downloads: each exercise's description and checks, Pyodide, and clang with its inputs.
+import { execFileSync } from "node:child_process";
+import { globSync, readFileSync, realpathSync, statSync } from "node:fs";
+import { basename, dirname, relative, resolve } from "node:path";
+import { gzipSync } from "node:zlib";
+import { pack } from "../editor/archive.ts";
+import type { CppBuild, Exercise } from "../editor/exercise.ts";
+import { BUILD, make } from "./modules.ts";
+import { publish, publishFrom } from "./publish.ts";
+
+type Exported = Omit<Exercise, "cpp"> & { binding: string; links: string[] };
+
+const output = (program: string, ...args: string[]) =>
+  execFileSync(program, args, { encoding: "utf8", maxBuffer: 1 << 28 });
+
+export function exportExercises(): Exported[] {
+  return JSON.parse(output("tools/exercise/exercise", "export"));
+}
+
+/** `files` maps a path in the archive to a path on this machine. */
+function publishArchive(name: string, files: [string, string][]): void {
+  const contents = () => files.map(([path, source]): [string, Uint8Array] => [path, readFileSync(source)]);
+  publishFrom(
+    `clang/${name}.gzip`,
+    files.map(([, source]) => source),
+    () => gzipSync(pack(contents())),
+  );
+}
+
+/** Answers use the same C and C++ libraries as the objects that they are linked with. */
+function publishSysroot(): void {
+  const headers = (name: string, folder: string) =>
+    globSync("**", { cwd: folder, exclude: ["c++"] })
+      .map((file): [string, string] => [`sysroot/${name}/${file}`, `${folder}/${file}`])
+      .filter(([, source]) => statSync(source).isFile());
+  const libraries = ["crt1-command.o", "libc.a", "libc++.a", "libc++abi.a", "libwasi-emulated-signal.a"];
+  publishArchive("sysroot", [
+    ...headers("c++", realpathSync("/usr/include/wasm32-wasi/c++/v1")),
+    ...headers("c", "/usr/include/wasm32-wasi"),
+    ...libraries.map((file): [string, string] => [`sysroot/${file}`, `/usr/lib/wasm32-wasi/${file}`]),
+  ]);
+}
+
+export function publishLanguages(): void {
+  publish("python_host.py", readFileSync("web/engine/python_host.py"));
+  for (const path of globSync("web/node_modules/pyodide/*{.mjs,.wasm,.zip,-lock.json}")) {
+    publish(`pyodide/${basename(path)}`, readFileSync(path));
+  }
+  for (const path of globSync("web/node_modules/@yowasp/clang/gen/llvm*")) {
+    publishFrom(`clang/${basename(path)}.gzip`, [path], () => gzipSync(readFileSync(path)));
+  }
+  publishSysroot();
+}
+
+/** The objects and libraries that Ninja links into `target`, or that make it up. */
+function objectsOf(target: string): string[] {
+  const inputs = output("ninja", "-C", BUILD, "-t", "query", target).split("outputs:")[0];
+  const files = inputs.match(/(?<=^ {4}(?:\| )?)[^| ]\S*/gm) ?? [];
+  return files.flatMap((file) => (/\.(a|o|obj)$/.test(file) ? [`${BUILD}/${file}`] : objectsOf(file)));
+}
+
+function includesOf(source: string): string[] {
+  const units: { file: string; command: string }[] = JSON.parse(readFileSync(`${BUILD}/compile_commands.json`, "utf8"));
+  const command = units.find(({ file }) => file === resolve(source))?.command;
+  if (!command) throw new Error(`no target of the preset wasm compiles ${source}`);
+  return [...command.matchAll(/ -I(?:"(.+?)"|(\S+))/g)].map(([, quoted, plain]) => relative(".", quoted ?? plain));
+}
+
+/** Everything that links a C++ answer the way lab_answer() does. */
+function publishCppBuild({ harness, binding, links }: Exported): CppBuild {
+  const includes = includesOf(binding);
+  const objects = [...links, `exercise_${harness}`].flatMap(objectsOf).filter((path) => !path.includes("no_answer"));
+  const headers = globSync(["lib/{core,wire,check,child,sim,system}", ...includes].map((folder) => `${folder}/*.hpp`));
+  const archive = [basename(dirname(binding)), ...links].join("-");
+  const files = [binding, "lib/child/process_wasm.imports", ...headers, ...objects];
+  publishArchive(
+    archive,
+    files.map((path) => [path, path]),
+  );
+  return { archive, binding, includes, objects };
+}
+
+export function buildExercise(exercise: Exported): void {
+  const program = `exercise_${exercise.harness}`;
+  make([program, ...exercise.links]);
+  publish(`${program}.wasm`, readFileSync(`${BUILD}/exercises/${program}.wasm`));
+  // A C++ answer's support header, which the other languages list among their files.
+  for (const path of globSync(`${dirname(exercise.binding)}/*_support.hpp`)) {
+    Object.assign(exercise.languages["c++"]?.support ?? {}, { [basename(path)]: readFileSync(path, "utf8") });
+  }
+  const withoutSolutions = (key: string, value: unknown) => (key === "solution" ? undefined : value);
+  const described: Exercise = { ...exercise, cpp: publishCppBuild(exercise) };
+  publish(`exercises/${exercise.name}.json`, JSON.stringify(described, withoutSolutions));
+}

@@ -1,0 +1,26 @@
+// Builds the parts of the site in the order in which a reader needs them. web/build runs this.
+import { buildBundles } from "./bundles.ts";
+import { buildExercise, exportExercises, publishLanguages } from "./exercises.ts";
+import { buildSystem, systems } from "./modules.ts";
+
+const exercises = exportExercises();
+const parts = new Map<string, () => unknown>([["bundles", buildBundles]]);
+for (const system of systems()) {
+  parts.set(system, () => buildSystem(system));
+  parts.set("languages", publishLanguages); // keeps its place after the first system
+  for (const exercise of exercises.filter((one) => one.system === system)) {
+    parts.set(`exercise:${exercise.name}`, () => buildExercise(exercise));
+  }
+}
+
+for (const name of process.argv.length > 2 ? process.argv.slice(2) : parts.keys()) {
+  try {
+    const build = parts.get(name);
+    if (!build) throw new Error(`the parts are ${[...parts.keys()].join(", ")}`);
+    console.log(`Building for the browser: ${name}`);
+    await build();
+  } catch (error) {
+    console.error(`error: ${name} was not built: ${error instanceof Error ? error.message : error}`);
+    process.exit(1);
+  }
+}

@@ -1,0 +1,7 @@
+// Shows the run that web/open has written into the page.
+import "../playground/index.ts";
+import { parseRun } from "../engine/events.ts";
+import type { Playground } from "../playground/index.ts";
+
+const { output, command } = JSON.parse(document.querySelector("#run")?.textContent ?? "");
+document.querySelector<Playground>("lab-playground")?.show({ run: parseRun(output), command });

@@ -1,0 +1,42 @@
+// The editor's checks, for every exercise in Python and TypeScript. tests/browser covers C++.
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { test } from 'node:test';
+
+import { coreOf } from '../editor/answer.ts';
+import { check } from '../editor/check.ts';
+import { execute } from '../engine/node.ts';
+import { exportExercises } from '../site/exercises.ts';
+
+/** Shrinking is slow and changes no verdict, so its command prints nothing here. */
+async function failuresOf(task, files) {
+  let failures = [];
+  const hasPassed = await check(task, await coreOf(task, files), {
+    execute: (command) => (command.args.includes('--explain') ? { stdout: '' } : execute(command)),
+    progress() {},
+    printed() {},
+    failed(all) {
+      failures = all;
+    },
+  });
+  assert.equal(hasPassed, failures.length === 0);
+  return failures.map(({ title, details }) => `${title}: ${details}`);
+}
+
+for (const exercise of exportExercises()) {
+  test(`${exercise.name}: its pages have the editor`, () => {
+    for (const { page } of exercise.languages['c++'].steps) {
+      assert.ok(readFileSync(`src/${page}`, 'utf8').includes(`<lab-exercise name="${exercise.name}"`), page);
+    }
+  });
+
+  for (const [language, version] of Object.entries(exercise.languages).filter(([name]) => name !== 'c++')) {
+    test(`${exercise.name} in ${language}: the starter fails and the solution passes`, async () => {
+      for (const step of version.steps) {
+        const task = { exercise, language, version: { ...version, seeds: 1 }, step: { ...step, failing_seeds: [] } };
+        assert.match((await failuresOf(task, step.starter))[0] ?? 'passed', /^\d+ of \d+ tests failed/);
+        assert.deepEqual(await failuresOf(task, step.solution), []);
+      }
+    });
+  }
+}

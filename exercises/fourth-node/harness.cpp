@@ -62,8 +62,8 @@ void judge(Case& one) {
 }
 
 sim::Program program(std::uint32_t judged, std::string flags) {
-  return program_of_cases("store", {promises.begin(), promises.begin() + judged}, std::move(flags),
-                          judge);
+  return program_of_cases("store", {promises.begin(), promises.begin() + static_cast<int>(judged)},
+                          std::move(flags), judge);
 }
 
 }  // namespace

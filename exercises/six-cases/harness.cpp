@@ -19,8 +19,9 @@ void judge(Case& one) {
 }
 
 sim::Program program(std::uint32_t judged, std::string flags) {
-  return program_of_cases("store", {club::promises.begin(), club::promises.begin() + judged},
-                          std::move(flags), judge);
+  return program_of_cases(
+      "store", {club::promises.begin(), club::promises.begin() + static_cast<int>(judged)},
+      std::move(flags), judge);
 }
 
 }  // namespace

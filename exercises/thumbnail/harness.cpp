@@ -289,7 +289,7 @@ struct System {
 sim::Program program(std::uint32_t judged, std::string flags) {
   judged_promises() = judged;
   sim::Program program = sim::program_of<System>();
-  program.promises.assign(all_promises.begin(), all_promises.begin() + judged);
+  program.promises.assign(all_promises.begin(), all_promises.begin() + static_cast<int>(judged));
   program.flags = std::move(flags);
   return program;
 }

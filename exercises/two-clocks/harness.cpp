@@ -96,7 +96,8 @@ void judge(Case& one) {
 }
 
 sim::Program program(std::uint32_t judged, std::string flags) {
-  return program_of_cases("consensus", {promises.begin(), promises.begin() + judged},
+  return program_of_cases("consensus",
+                          {promises.begin(), promises.begin() + static_cast<int>(judged)},
                           std::move(flags), judge);
 }
 

@@ -251,4 +251,4 @@ export class Node extends raft.Server {
   }
 }
 
-if (import.meta.main ?? true) await raft.serve(Node);
+if (import.meta.main ?? true) raft.serve(Node);

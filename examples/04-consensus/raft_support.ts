@@ -327,7 +327,7 @@ class KeyValueStore {
 }
 
 /** Answers the host's lines on standard input. In a terminal, prints how to start a host instead. */
-export async function serve(NodeClass: new (config: Config, seed: bigint) => Server): Promise<void> {
+export function serve(NodeClass: new (config: Config, seed: bigint) => Server): void {
   if (process.stdin.isTTY || process.argv.length > 2) {
     const core = `'node ${process.getBuiltinModule("node:path").relative(".", process.argv[1])}'`;
     console.log("This is the core of a Raft node. Run five of them, or check it in the simulator:");
@@ -336,10 +336,11 @@ export async function serve(NodeClass: new (config: Config, seed: bigint) => Ser
   }
   console.log = console.error; // console.log() in a handler must not corrupt the protocol
   let node: Server | undefined;
-  for await (const text of process.getBuiltinModule("node:readline").createInterface({ input: process.stdin })) {
+  const lines = process.getBuiltinModule("node:readline").createInterface({ input: process.stdin });
+  lines.on("line", (text) => {
     const line: Line = JSON.parse(text);
     // The first line, and the first after each crash.
     if (line.config) node = new NodeClass(line.config, BigInt(line.seed ?? 0));
     process.stdout.write(`${JSON.stringify(node?.step(line))}\n`);
-  }
+  });
 }

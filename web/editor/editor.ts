@@ -14,7 +14,7 @@ const KEYS = "Ctrl+Enter checks; Esc, then Tab, leaves the editor.";
 const ABOUT: Record<Language, string> = {
   typescript: "Types are not checked.",
   python: "The first check downloads Python (13 MB).",
-  "c++": "The first check downloads clang (30 MB), which needs about 1 GB of memory.",
+  "c++": "The first check downloads clang (32 MB), which needs about 1 GB of memory.",
 };
 const UNSAVED = "This browser cannot save your work. Download it before you leave the page.";
 // A script reports progress after each step, but compiled code only after a whole command.

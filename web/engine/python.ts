@@ -4,7 +4,7 @@ import type { Script } from "./command.ts";
 import type { Spawn } from "./wasi.ts";
 
 const interpreter = cached(async (folder) => {
-  const { loadPyodide }: typeof import("pyodide") = await import(`${folder}pyodide.mjs`);
+  const { loadPyodide }: typeof import("pyodide") = await import(`${folder}pyodide.js`);
   return loadPyodide({ indexURL: folder.startsWith("file:") ? decodeURIComponent(new URL(folder).pathname) : folder });
 });
 

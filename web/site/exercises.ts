@@ -44,7 +44,10 @@ function publishSysroot(): void {
 export function publishLanguages(): void {
   publish("python_host.py", readFileSync("web/engine/python_host.py"));
   for (const path of globSync("web/node_modules/pyodide/*{.mjs,.wasm,.zip,-lock.json}")) {
-    publish(`pyodide/${basename(path)}`, readFileSync(path));
+    // Some servers, such as nginx, do not serve .mjs as JavaScript.
+    const isScript = path.endsWith(".mjs");
+    const content = isScript ? readFileSync(path, "utf8").replaceAll(".asm.mjs", ".asm.js") : readFileSync(path);
+    publish(`pyodide/${basename(path).replace(".mjs", ".js")}`, content);
   }
   for (const path of globSync("web/node_modules/@yowasp/clang/gen/llvm*")) {
     publishFrom(`clang/${basename(path)}.gzip`, [path], () => gzipSync(readFileSync(path)));

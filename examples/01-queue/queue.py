@@ -1,19 +1,12 @@
 """The task queue's core in Python: what the broker decides, in memory alone.
 
-Its host writes a line of JSON for each thing that happens, with the time, and reads a line with
-what is to be done about it (src/reference/any-language.md). Without a clock, a socket or a file of
-its own, it runs in a simulator as well as in a broker.
+queue_support.py sets the clocks (self.mono and self.wall) and calls step() for each event.
 """
 
 import heapq
-import json
-import random
-import sys
 from dataclasses import dataclass, field
-from typing import Any
 
-Json = dict[str, Any]
-MS = 1000  # times are in microseconds; on a line they are strings, as all numbers of 64 bits are
+from queue_support import MS, Core, Json, serve
 
 
 @dataclass
@@ -30,47 +23,29 @@ class Task:
     told: Json = field(default_factory=dict)  # what else there is to say about it in this state
 
 
-class Queue:
+class Queue(Core):
     def __init__(self, config: Json, seed: int) -> None:
-        self.config = config
-        self.random = random.Random(seed)
-        self.incarnation = "0"
+        super().__init__(config, seed)
         self.last_task = self.last_lease = 0
-        self.mono = self.wall = 0  # now, by the clock of this process and by that of all
         self.tasks: dict[int, Task] = {}  # but those that are done
         self.timed: dict[int, Task] = {}  # of them those with a lease or a pause
         self.available: dict[str, list[int]] = {}  # by queue, a heap: the oldest comes next
         self.done: dict[str, int] = {}  # by queue: how many
         self.waiting: list[tuple[int, Json]] = []  # requests that found no task, and until when
-        self.replies: list[Json] = []
 
-    def answer(self, told: Json) -> Json:
-        self.mono, self.wall, self.replies = int(told["now"]["mono"]), int(told["now"]["wall"]), []
-        self.step(told["input"])
-        no: Json = {"writes": [], "loads": [], "messages": [], "pushes": [], "closes": []}
-        answer: Json = {"ready": {"replies": self.replies, **no}}
+    def next_timeout(self) -> int | None:
         times = [task.until for task in self.timed.values()] + [until for until, _ in self.waiting]
-        if times:
-            answer["next_timeout"] = str(min(times))
-        if "show" in told:
-            answer["queues"] = self.queue_infos()  # for the live page
-        return answer
+        return min(times, default=None)
 
-    def step(self, given: Json) -> None:
+    def step(self, event: Json) -> None:
         self.end_what_is_over()  # judged by the time, whether or not a timeout was told
-        if given["type"] == "start":
-            self.incarnation = given["incarnation"]
-        elif given["type"] == "request":
-            self.on_request(given, given["command"])
-        elif given["type"] == "closed":
-            gone = given["session"]
+        if event["type"] == "request":
+            self.on_request(event, event["command"])
+        elif event["type"] == "closed":
+            gone = event["session"]
             self.waiting = [one for one in self.waiting if one[1]["session"] != gone]
         self.end_what_is_over()  # what was enqueued or given back without a pause is there at once
         self.serve_waiting()
-
-    def reply(self, asked: Json, result: Json) -> None:
-        caller = {"session": asked["session"], "request": asked["request"]}
-        self.replies.append({**caller, "result": result})
 
     def on_request(self, asked: Json, command: Json) -> None:
         result: Json = {"type": "refused", "reason": "bad_request"}
@@ -187,16 +162,5 @@ class Queue:
         return infos
 
 
-def main() -> None:
-    if sys.stdin.isatty():
-        sys.exit(f"This core needs a host. Run: ./lab up queue --core 'python3 {sys.argv[0]}'")
-    core = Queue({}, 0)
-    for line in sys.stdin:
-        told = json.loads(line)
-        if "config" in told:  # a new life begins: nothing is left of the one before
-            core = Queue(told["config"], int(told["seed"]))
-        print(json.dumps(core.answer(told)), flush=True)
-
-
 if __name__ == "__main__":
-    main()
+    serve(Queue)

@@ -1,18 +1,9 @@
 // The task queue's core in TypeScript: what the broker decides, in memory alone.
 //
-// Its host writes a line of JSON for each thing that happens, with the time, and reads a line with
-// what is to be done about it (src/reference/any-language.md). Without a clock, a socket or a file
-// of its own, it runs in a simulator as well as in a broker. Node 24 runs it as it stands.
-import { createInterface } from "node:readline";
+// queue_support.ts sets the clocks (this.mono and this.wall) and calls step() for each event.
 import { isDeepStrictEqual } from "node:util";
-
-type Json = Record<string, any>;
-type Held = { task: string; lease: Json };
-type Command = Json & { type: string; queue: string };
-type Request = { session: string; request: string; command: Command };
-
-// Times are in microseconds. On a line they are strings, as all numbers of 64 bits are.
-const MS = 1000;
+import type { Command, Event, Held, Json, Request } from "./queue_support.ts";
+import { Core, MS, refused, serve } from "./queue_support.ts";
 
 type Task = {
   id: number;
@@ -27,44 +18,27 @@ type Task = {
   told: Record<string, string>; // what else there is to say about it in this state
 };
 
-const refused = (reason: string): Json => ({ type: "refused", reason });
-
-class Queue {
-  private incarnation = "0";
+class Queue extends Core {
   private lastTask = 0;
   private lastLease = 0;
-  private mono = 0; // now, by the clock of this process
-  private wall = 0; // and by that of all
   private tasks = new Map<number, Task>(); // but those that are done; the oldest first
   private timed = new Map<number, Task>(); // of them those with a lease or a pause
   private done = new Map<string, number>(); // by queue: how many
   private waiting: { until: number; asked: Request }[] = []; // found no task
-  private replies: Json[] = [];
-  private config: Json;
-  private random: number;
 
-  constructor(config: Json, seed: string) {
-    this.config = config;
-    this.random = Number(BigInt.asUintN(32, BigInt(seed)));
-  }
-
-  answer({ now, input, show }: Json): Json {
-    [this.mono, this.wall] = [Number(now.mono), Number(now.wall)];
-    this.replies = [];
+  step(input: Event): void {
     this.endWhatIsOver(); // judged by the time, whether or not a timeout was told
-    if (input.type === "start") this.incarnation = input.incarnation;
-    if (input.type === "request") this.onRequest(input as Request);
+    if (input.type === "request") this.onRequest(input);
     if (input.type === "closed") {
       this.waiting = this.waiting.filter((one) => one.asked.session !== input.session);
     }
     this.endWhatIsOver(); // what was enqueued or given back without a pause is there at once
     this.serveWaiting();
-    const no = { writes: [], loads: [], messages: [], pushes: [], closes: [] };
-    const answer: Json = { ready: { replies: this.replies, ...no } };
-    const times = [...this.timed.values(), ...this.waiting].map((one) => one.until);
-    if (times.length > 0) answer.next_timeout = String(Math.min(...times));
-    if (show) answer.queues = this.queueInfos(); // for the live page
-    return answer;
+  }
+
+  nextTimeout(): number {
+    const timers = [...this.timed.values(), ...this.waiting];
+    return timers.reduce((earliest, { until }) => Math.min(earliest, until), Infinity);
   }
 
   private onRequest(asked: Request, command = asked.command): void {
@@ -76,17 +50,18 @@ class Queue {
     } else if (["ack", "nack", "extend"].includes(command.type)) {
       result = this.onHeld(command, command.held) ? { type: "done" } : refused("stale_lease");
     } else if (command.type === "ack_many") {
-      const good: Held[] = command.held.filter((held: Held) => this.onHeld(command, held));
-      const stale: Held[] = command.held.filter((held: Held) => !good.includes(held));
+      const all = [command.held].flat();
+      const good = all.filter((held) => this.onHeld(command, held));
+      const stale = all.filter((held) => !good.includes(held));
       const refused = stale.map(({ task }) => ({ task, reason: "stale_lease" }));
       result = { type: "acked", done: good.map(({ task }) => task), refused };
     } else if (command.type === "list_dead") {
       result = this.onListDead(command.queue, Number(command.after), command.max);
     }
-    this.replies.push({ session: asked.session, request: asked.request, result });
+    this.reply(asked, result);
   }
 
-  private onEnqueue(queue: string, tasks: Json[]): Json {
+  private onEnqueue(queue: string, tasks: Command["tasks"]): Json {
     const { max_queue_length, default_attempts } = this.config;
     if (this.tasksOf(queue).length + tasks.length > max_queue_length) return refused("queue_full");
     this.done.set(queue, this.done.get(queue) ?? 0);
@@ -139,10 +114,9 @@ class Queue {
   private giveBack(task: Task, reason: string): void {
     delete task.lease;
     if (task.attempts < task.max_attempts) {
-      this.random = (Math.imul(this.random, 1_664_525) + 1_013_904_223) >>> 0; // of 32 bits
       const { backoff_ms, max_backoff_ms } = this.config;
       const halfMs = Math.min(backoff_ms * 2 ** (task.attempts - 1), max_backoff_ms) / 2;
-      const pauseMs = halfMs + Math.floor((halfMs * this.random) / 2 ** 32);
+      const pauseMs = halfMs + Math.floor(halfMs * this.random());
       return this.put(task, "pending", pauseMs, "not_before");
     }
     task.state = "failed";
@@ -162,8 +136,7 @@ class Queue {
     this.waiting = this.waiting.filter(({ until, asked }) => {
       const tasks = this.handOut(asked.command);
       if (tasks.length === 0 && this.mono < until) return true; // it goes on waiting
-      const { session, request } = asked;
-      this.replies.push({ session, request, result: { type: "leased", tasks } });
+      this.reply(asked, { type: "leased", tasks });
       return false;
     });
   }
@@ -180,7 +153,7 @@ class Queue {
     return [...this.tasks.values()].filter(fits);
   }
 
-  private queueInfos(): Json[] {
+  queueInfos(): Json[] {
     return [...this.done].sort().map(([queue, done]) => {
       const count = (state: string) => String(this.tasksOf(queue, state).length);
       const no = { delayed: "0", dropped: "0", waiting: "0", oldest_ms: "0" };
@@ -192,13 +165,4 @@ class Queue {
   }
 }
 
-if (process.stdin.isTTY) {
-  console.error(`This core needs a host. Run: ./lab up queue --core 'node ${process.argv[1]}'`);
-  process.exit(1);
-}
-let core: Queue | undefined;
-for await (const line of createInterface({ input: process.stdin })) {
-  const told: Json = JSON.parse(line);
-  if (told.config && told.seed) core = new Queue(told.config, told.seed); // a new life begins
-  process.stdout.write(`${JSON.stringify(core!.answer(told))}\n`);
-}
+serve(Queue);

@@ -85,11 +85,10 @@ def in_language(name: str, language: str) -> Exercise:
 
 def begun(name: str, mine: Path = MINE) -> Exercise:
     """In the language in which it was started, by the files that are there; else in C++."""
-    for language in reversed(stages.LANGUAGES):
-        exercise = read_exercise(EXERCISES / name, language)
-        if exercise and (mine / name / exercise.files[0]).exists():
-            return exercise
-    return in_language(name, stages.CPP)
+    versions = filter(None, (read_exercise(EXERCISES / name, language) for language in reversed(stages.LANGUAGES)))
+    there = [one for one in versions if (mine / name / one.files[0]).exists()]
+    complete = [one for one in there if all((mine / name / file).exists() for file in one.support)]
+    return (complete or there or [in_language(name, stages.CPP)])[0]
 
 
 def show_start(exercise: Exercise, place: Path) -> None:

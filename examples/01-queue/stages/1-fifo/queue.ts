@@ -1,36 +1,20 @@
 // The broker's core, stage 1: a queue in memory. Whoever asks gets the oldest task, and the broker
 // forgets it.
 //
-// Its host writes a line of JSON for each thing that happens, with the time, and reads a line with
-// what is to be done about it (src/reference/any-language.md). Node 24 runs it as it stands.
-import { createInterface } from "node:readline";
-
-type Json = Record<string, any>;
-type Command = Json & { type: string; queue: string };
-
-// Times are in microseconds. On a line they are strings, as all numbers of 64 bits are.
-const MS = 1000;
+// queue_support.ts sets the clocks (this.mono and this.wall) and calls step() for each event.
+import { type Command, Core, type Event, type Json, MS, refused, serve } from "./queue_support.ts";
 
 type Task = {
   id: number;
   payload: string; // base64, as it came
 };
 
-const refused = (reason: string): Json => ({ type: "refused", reason });
-
-class Queue {
-  private wall = 0; // now, by the clock of all
+class Queue extends Core {
   private queues = new Map<string, Task[]>(); // the oldest task first
   private lastTask = 0;
 
-  answer({ now, input }: Json): Json {
-    this.wall = Number(now.wall);
-    const replies = input.type === "request" ? [this.reply(input)] : [];
-    return { ready: { replies, writes: [], loads: [], messages: [], pushes: [], closes: [] } };
-  }
-
-  private reply({ session, request, command }: Json): Json {
-    return { session, request, result: this.answerTo(command) };
+  step(event: Event): void {
+    if (event.type === "request") this.reply(event, this.answerTo(event.command));
   }
 
   private answerTo(command: Command): Json {
@@ -69,9 +53,4 @@ class Queue {
   }
 }
 
-let core: Queue | undefined;
-for await (const line of createInterface({ input: process.stdin })) {
-  const told: Json = JSON.parse(line);
-  if (told.config) core = new Queue(); // a new life begins: nothing is left of the one before
-  process.stdout.write(`${JSON.stringify(core!.answer(told))}\n`);
-}
+serve(Queue);

@@ -1,17 +1,12 @@
 """The broker's core, stage 2: a worker holds a task for a while, under a lease. If it has not said
 by then that the task is done, somebody else gets it.
 
-Its host writes a line of JSON for each thing that happens, with the time, and reads a line with
-what is to be done about it (src/reference/any-language.md).
+queue_support.py sets the clocks (self.mono and self.wall) and calls step() for each event.
 """
 
-import json
-import sys
 from dataclasses import dataclass
-from typing import Any
 
-Json = dict[str, Any]
-MS = 1000  # times are in microseconds; on a line they are strings, as all numbers of 64 bits are
+from queue_support import MS, Core, Json, serve
 
 
 @dataclass
@@ -22,23 +17,15 @@ class Task:
     attempts: int = 0  # how often it was handed out
 
 
-class Queue:
+class Queue(Core):
     def __init__(self, config: Json, seed: int) -> None:
-        self.mono = self.wall = 0  # now, by the clock of this process and by that of all
+        super().__init__(config, seed)
         self.tasks: dict[int, Task] = {}  # the oldest first
         self.last_task = self.last_lease = 0
 
-    def answer(self, told: Json) -> Json:
-        self.mono, self.wall = int(told["now"]["mono"]), int(told["now"]["wall"])
-        replies = self.step(told["input"])
-        no: Json = {"writes": [], "loads": [], "messages": [], "pushes": [], "closes": []}
-        return {"ready": {"replies": replies, **no}}
-
-    def step(self, given: Json) -> list[Json]:
-        if given["type"] != "request":
-            return []
-        caller = {"session": given["session"], "request": given["request"]}
-        return [{**caller, "result": self.answer_to(given["command"])}]
+    def step(self, event: Json) -> None:
+        if event["type"] == "request":
+            self.reply(event, self.answer_to(event["command"]))
 
     def answer_to(self, command: Json) -> Json:
         match command["type"]:
@@ -82,14 +69,5 @@ class Queue:
         return {"type": "done"}
 
 
-def main() -> None:
-    core = Queue({}, 0)
-    for line in sys.stdin:
-        told = json.loads(line)
-        if "config" in told:  # a new life begins: nothing is left of the one before
-            core = Queue(told["config"], int(told["seed"]))
-        print(json.dumps(core.answer(told)), flush=True)
-
-
 if __name__ == "__main__":
-    main()
+    serve(Queue)

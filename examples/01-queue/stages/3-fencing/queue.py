@@ -1,18 +1,12 @@
 """The broker's core, stage 3: a lease has a token, so a worker that lost its task cannot end it.
 A task that fails is tried again, later each time, and in the end put aside as a dead letter.
 
-Its host writes a line of JSON for each thing that happens, with the time, and reads a line with
-what is to be done about it (src/reference/any-language.md).
+queue_support.py sets the clocks (self.mono and self.wall) and calls step() for each event.
 """
 
-import json
-import random
-import sys
 from dataclasses import dataclass, field
-from typing import Any
 
-Json = dict[str, Any]
-MS = 1000  # times are in microseconds; on a line they are strings, as all numbers of 64 bits are
+from queue_support import MS, Core, Json, serve
 
 
 @dataclass
@@ -28,29 +22,16 @@ class Task:
     ended: Json = field(default_factory=dict)  # failed: when, and why
 
 
-class Queue:
+class Queue(Core):
     def __init__(self, config: Json, seed: int) -> None:
-        self.config = config
-        self.random = random.Random(seed)
-        self.incarnation = "0"  # counts the starts of the broker
-        self.mono = self.wall = 0  # now, by the clock of this process and by that of all
+        super().__init__(config, seed)
         self.tasks: dict[int, Task] = {}  # the oldest first
         self.last_task = self.last_lease = 0
 
-    def answer(self, told: Json) -> Json:
-        self.mono, self.wall = int(told["now"]["mono"]), int(told["now"]["wall"])
-        replies = self.step(told["input"])
-        no: Json = {"writes": [], "loads": [], "messages": [], "pushes": [], "closes": []}
-        return {"ready": {"replies": replies, **no}}
-
-    def step(self, given: Json) -> list[Json]:
+    def step(self, event: Json) -> None:
         self.end_leases()
-        if given["type"] == "start":
-            self.incarnation = given["incarnation"]
-        if given["type"] != "request":
-            return []
-        caller = {"session": given["session"], "request": given["request"]}
-        return [{**caller, "result": self.answer_to(given["command"])}]
+        if event["type"] == "request":
+            self.reply(event, self.answer_to(event["command"]))
 
     def answer_to(self, command: Json) -> Json:
         match command["type"]:
@@ -154,14 +135,5 @@ class Queue:
         return task is not None and task.queue == command["queue"] and task.state == "failed"
 
 
-def main() -> None:
-    core = Queue({}, 0)
-    for line in sys.stdin:
-        told = json.loads(line)
-        if "config" in told:  # a new life begins: nothing is left of the one before
-            core = Queue(told["config"], int(told["seed"]))
-        print(json.dumps(core.answer(told)), flush=True)
-
-
 if __name__ == "__main__":
-    main()
+    serve(Queue)

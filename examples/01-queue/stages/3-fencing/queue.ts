@@ -1,16 +1,9 @@
 // The broker's core, stage 3: a lease has a token, so a worker that lost its task cannot end it.
 // A task that fails is tried again, later each time, and in the end put aside as a dead letter.
 //
-// Its host writes a line of JSON for each thing that happens, with the time, and reads a line with
-// what is to be done about it (src/reference/any-language.md). Node 24 runs it as it stands.
-import { createInterface } from "node:readline";
+// queue_support.ts sets the clocks (this.mono and this.wall) and calls step() for each event.
 import { isDeepStrictEqual } from "node:util";
-
-type Json = Record<string, any>;
-type Command = Json & { type: string; queue: string };
-
-// Times are in microseconds. On a line they are strings, as all numbers of 64 bits are.
-const MS = 1000;
+import { type Command, Core, type Event, type Json, MS, refused, serve } from "./queue_support.ts";
 
 type Task = {
   queue: string;
@@ -24,33 +17,14 @@ type Task = {
   ended?: Json; // failed: when, and why
 };
 
-const refused = (reason: string): Json => ({ type: "refused", reason });
-
-class Queue {
-  private mono = 0; // now, by the clock of this process
-  private wall = 0; // and by that of all
-  private incarnation = "0"; // counts the starts of the broker
+class Queue extends Core {
   private tasks = new Map<number, Task>(); // the oldest first
   private lastTask = 0;
   private lastLease = 0;
-  private config: Json;
-  private random: number;
 
-  constructor(config: Json, seed: string) {
-    this.config = config;
-    this.random = Number(BigInt.asUintN(32, BigInt(seed)));
-  }
-
-  answer({ now, input }: Json): Json {
-    [this.mono, this.wall] = [Number(now.mono), Number(now.wall)];
+  step(event: Event): void {
     this.endLeases();
-    if (input.type === "start") this.incarnation = input.incarnation;
-    const replies = input.type === "request" ? [this.reply(input)] : [];
-    return { ready: { replies, writes: [], loads: [], messages: [], pushes: [], closes: [] } };
-  }
-
-  private reply({ session, request, command }: Json): Json {
-    return { session, request, result: this.answerTo(command) };
+    if (event.type === "request") this.reply(event, this.answerTo(event.command));
   }
 
   private answerTo(command: Command): Json {
@@ -132,10 +106,9 @@ class Queue {
   // Doubles with each attempt, to spare what is broken. Half of it is random, so that tasks which
   // failed together don't come back together.
   private backoffMs(attempts: number): number {
-    this.random = (Math.imul(this.random, 1_664_525) + 1_013_904_223) >>> 0; // of 32 bits
     const { backoff_ms, max_backoff_ms } = this.config;
     const halfMs = Math.min(backoff_ms * 2 ** (attempts - 1), max_backoff_ms) / 2;
-    return halfMs + Math.floor((halfMs * this.random) / 2 ** 32);
+    return Math.ceil(halfMs + halfMs * this.random());
   }
 
   private onListDead({ queue, after, max }: Command): Json {
@@ -159,10 +132,4 @@ class Queue {
   }
 }
 
-let core: Queue | undefined;
-for await (const line of createInterface({ input: process.stdin })) {
-  const told: Json = JSON.parse(line);
-  // A new life begins: nothing is left of the one before.
-  if (told.config && told.seed) core = new Queue(told.config, told.seed);
-  process.stdout.write(`${JSON.stringify(core!.answer(told))}\n`);
-}
+serve(Queue);

@@ -1,0 +1,30 @@
+// A task's payload, such as {"photo": "wren.jpg", "width": 320}. It stays in the queue while programs are
+// upgraded, so a worker must be able to decode what older producers wrote.
+
+export type Thumbnail = { photo: string; width: number; height?: number };
+
+function isPixels(value: unknown): value is number {
+  return typeof value === "number" && Number.isInteger(value) && value >= 1 && value <= 10_000;
+}
+
+function isFileName(value: unknown): value is string {
+  return typeof value === "string" && /^[\w-][\w.-]{0,99}$/.test(value);
+}
+
+export function encode({ photo, width, height }: Thumbnail): string {
+  return JSON.stringify({ photo, width, height });
+}
+
+// Undefined if the payload is invalid. Ignores unknown fields, which a newer producer may send.
+export function decode(payload: string): Thumbnail | undefined {
+  let fields: Record<string, unknown>;
+  try {
+    fields = JSON.parse(payload) ?? {};
+  } catch {
+    return undefined;
+  }
+  const { photo, width, height } = fields;
+  if (!isFileName(photo) || !isPixels(width)) return undefined;
+  if (height !== undefined && !isPixels(height)) return undefined;
+  return { photo, width, height };
+}

@@ -26,14 +26,22 @@ class Claim:
 
 def prove(seeds: int, names: Sequence[str] = (), languages: Sequence[str] = LANGUAGES) -> int:
     """Verifies the named exercises, or all of them. Returns the exit code."""
-    problems = []
+    count = 0
+    for problem in problems_of(claims_of(seeds, names, languages)):
+        print(f"problem: {problem}", flush=True)
+        count += 1
+    print(f"problems: {count}" if count else "every stage and answer behaves as declared")
+    return 1 if count else 0
+
+
+def problems_of(claims: Iterator[Claim]) -> Iterator[str]:
     unpacked = []
     folders: dict[object, str] = {}  # equal code is built once, as when a stage is also the next starter
-    for claim in claims_of(seeds, names, languages):
+    for claim in claims:
         try:
             files = claim.files()
         except Broken as problem:
-            problems.append(str(problem))
+            yield str(problem)
             continue
         folder = FOLDER / folders.setdefault((claim.exercise.binding, *files.items()), claim.name)
         commands.write_files(files, folder)
@@ -46,11 +54,7 @@ def prove(seeds: int, names: Sequence[str] = (), languages: Sequence[str] = LANG
         print(claim.name, flush=True)
         error = build.build([answer]).error if has_errors else ""
         found = [f"does not build: {error}"] if error else claim.problems(answer)
-        problems += [f"{claim.name} {problem}" for problem in found]
-    for line in problems:
-        print(f"problem: {line}")
-    print(f"problems: {len(problems)}" if problems else "every stage and answer behaves as declared")
-    return 1 if problems else 0
+        yield from (f"{claim.name} {problem}" for problem in found)
 
 
 def claims_of(seeds: int, names: Sequence[str] = (), languages: Sequence[str] = LANGUAGES) -> Iterator[Claim]:

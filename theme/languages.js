@@ -6,7 +6,8 @@
   const LABELS = { cpp: 'C++', python: 'Python', typescript: 'TypeScript' };
   const LANGUAGES = Object.keys(LABELS);
   // The exercises that exist in all three languages. A browser test compares this with exercises/.
-  const TRANSLATED = ['hand-out', 'worker-dies', 'late-worker', 'retry', 'raft'];
+  const TRANSLATED = ['log', 'thumbnail', 'fourth-node', 'six-cases', 'comes-back', 'two-answers', 'two-clocks',
+    'hand-out', 'worker-dies', 'late-worker', 'retry', 'raft'];
   const START = /\.\/lab exercise (?:start|reset) ([\w-]+)(?![\w-]|.* --in\b)/g;
 
   const flags = [...document.querySelectorAll('main code')].flatMap(addFlags);

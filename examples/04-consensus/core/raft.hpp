@@ -98,6 +98,7 @@ class Raft {
   /// Whether this node knows that it lacks entries it once acknowledged.
   bool is_rolled_back() const;
   bool contradicts_committed(const AppendEntries& request) const;
+  core::Instant election_deadline() const { return election_deadline_; }
   bool is_disk_full() const { return !room_; }
   core::Duration election_timeout() const {
     return std::chrono::milliseconds(config_.election_timeout_ms);

@@ -1,5 +1,5 @@
 // What must hold in a node by itself, after every step. What must hold between nodes is in
-// raft_laws.hpp.
+// proof/invariants.hpp.
 #include <iterator>
 #include <string>
 

@@ -1,17 +1,17 @@
 lab_library(raft_narrator SOURCES narrator.cpp rule.cpp LINKS raft_core sim)
-
-lab_program(raft_sim
-  SOURCES raft_sim_main.cpp raft_sim.cpp raft_laws.cpp raft_step.cpp node_log.cpp replay.cpp
-          election_laws.cpp reply_laws.cpp replication_laws.cpp answer_laws.cpp answer_reads.cpp
-          snapshot_laws.cpp snapshot_sent_laws.cpp member_laws.cpp transfer_laws.cpp
-          client_laws.cpp kv_history.cpp
+lab_library(raft_rules
+  SOURCES rules.cpp rules_commit.cpp rules_log.cpp clients.cpp kv_history.cpp raft_sim.cpp
   LINKS raft_narrator check)
+lab_library(raft_full_checker
+  SOURCES full_checker.cpp invariants.cpp invariants_log.cpp invariants_members.cpp invariants_requests.cpp
+  LINKS raft_rules)
+
+lab_program(raft_sim SOURCES raft_sim_main.cpp LINKS raft_full_checker)
 
 # Any core of the cluster, judged by its promises alone: built once for all of them.
-lab_library(raft_rules SOURCES rules.cpp rules_commit.cpp rules_log.cpp LINKS raft_narrator)
 lab_library(raft_any_sim
-  SOURCES simulator.cpp promises.cpp raft_sim.cpp kv_history.cpp scripted_cluster.cpp scripts.cpp
-  LINKS raft_any raft_rules check)
+  SOURCES simulator.cpp promises.cpp scripted_cluster.cpp scripts.cpp
+  LINKS raft_any raft_rules)
 
 if(LAB_SIM_ONLY)
   return()
@@ -21,15 +21,11 @@ lab_any_core_simulator(raft)
 lab_stage_simulators(raft node Node)
 
 lab_test(raft_test SOURCES raft_test.cpp raft_snapshot_test.cpp raft_members_test.cpp kv_test.cpp
-         operations_test.cpp LINKS raft_core)
+         operations_test.cpp client_test.cpp LINKS raft_core)
 lab_test(raft_founding_test SOURCES founding_test.cpp LINKS raft_core)
 lab_test(raft_sound_test SOURCES sound_test.cpp LINKS raft_core rapidcheck rapidcheck_gtest)
 lab_test(raft_messages_test SOURCES messages_test.cpp LINKS raft_core wire_json)
 lab_test(kv_history_test SOURCES kv_history_test.cpp kv_history.cpp LINKS raft_core check)
-lab_test(step_laws_test SLOW
-  SOURCES step_laws_test.cpp answer_laws.cpp answer_reads.cpp member_laws.cpp transfer_laws.cpp
-          raft_step.cpp replay.cpp
-  LINKS raft_core sim)
 lab_test(raft_rules_test SLOW SOURCES rules_test.cpp ../stages/3-disk/node.cpp LINKS raft_any_sim)
 if(TARGET raft_rules_test)
   target_include_directories(raft_rules_test BEFORE PRIVATE ../stages/3-disk)

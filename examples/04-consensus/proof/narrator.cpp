@@ -24,6 +24,23 @@ std::string column(std::string text, std::size_t width) {
   return text;
 }
 
+/// A snapshot or a configuration that is being written.
+std::optional<std::string> milestone_in(const Record& record) {
+  if (const auto* head = std::get_if<SnapshotHead>(&record)) {
+    return "began writing a snapshot up to " + index_label(head->last_included_index);
+  }
+  const auto* part = std::get_if<LogFrom>(&record);
+  for (std::size_t i = 0; part != nullptr && i < part->entries.size(); ++i) {
+    const auto* members = std::get_if<Members>(&part->entries[i].payload);
+    if (members == nullptr) continue;
+    std::string voters;
+    for (const core::Peer& voter : members->voters) voters += " " + std::to_string(voter.id.value);
+    return std::string(members->outgoing.empty() ? "wrote a" : "wrote a joint") +
+           " configuration at " + index_label(part->first + i) + ": voters" + voters;
+  }
+  return {};
+}
+
 /// The first index that a violation names; 0 if it names none.
 Index index_named_in(std::string_view violation) {
   Index index = 0;
@@ -113,6 +130,9 @@ void Narrator::on_output(core::Instant at, core::NodeId node, const core::Ready<
   now_ = at;
   for (const auto& write : ready.writes) {
     if (write.lane == core::Lane::control) on_write(node, write.records);
+    for (const Record& record : write.records) {
+      if (const auto sentence = milestone_in(record)) add(node, *sentence, "milestone");
+    }
   }
   for (const auto& sent : ready.messages) on_send(node, sent.to, sent.message);
   for (const auto& reply : ready.replies) {
@@ -270,7 +290,7 @@ sim::Account Narrator::account(const sim::Finding& finding) const {
   account.events = sentences();
   account.state = table(finding.what);
   for (const RuleText& rule : rule_texts()) {
-    if (!finding.what.starts_with(rule.name)) continue;
+    if (finding.checker != rule.checker && !finding.what.starts_with(rule.name)) continue;
     account.rule = rule.requirement;
     account.reading = std::string(rule.page) + ", \"" + std::string(rule.section) + "\"";
   }

@@ -3,19 +3,16 @@
 #pragma once
 
 #include <array>
-#include <cstddef>
 #include <cstdint>
 #include <map>
 #include <optional>
 #include <set>
 #include <span>
 #include <string>
-#include <utility>
 #include <vector>
 
-#include "client.hpp"
+#include "clients.hpp"
 #include "core/digest.hpp"
-#include "kv_history.hpp"
 #include "rules.hpp"
 #include "sim/promises.hpp"
 
@@ -30,14 +27,11 @@ enum class Guarantee : std::uint8_t {
 };
 
 inline constexpr std::array<sim::Promise, 5> all_promises = {{
-    {"one-leader", "A term has one leader at most."},
-    {"leader-again", "Soon after faults have ended a node leads, and a majority hears it."},
-    {"changes-made",
-     "Soon after faults have ended clients have their changes made and their questions answered."},
-    {"linearizable",
-     "Clients are told what one store could have told that does one thing at a time."},
-    {"survives-restart",
-     "All of that holds, too, when nodes crash; and who comes back stands by what it has said."},
+    {"one-leader", "A term has at most one leader."},
+    {"leader-again", "Soon after faults end, a leader reaches a majority."},
+    {"changes-made", "Soon after faults end, reads and writes complete."},
+    {"linearizable", "Clients see one store that runs one request at a time."},
+    {"survives-restart", "The other promises hold across crashes and restarts."},
 }};
 
 struct Options;
@@ -46,13 +40,19 @@ class Promises final : public sim::Promises<Protocol, ClientProtocol, Guarantee,
  public:
   explicit Promises(const Options& options);
 
-  void on_submit(sim::ClientId client, const Ask& ask) override;
+  void on_submit(sim::ClientId client, const Ask& ask) override { clients_.on_submit(client, ask); }
   void on_call(core::Instant at, sim::ClientId client,
-               const core::Call<ClientProtocol>& call) override;
+               const core::Call<ClientProtocol>& call) override {
+    clients_.on_call(at, client, call);
+  }
   void on_answer(core::Instant at, sim::ClientId client,
-                 const core::Answer<ClientProtocol>& answer) override;
-  void on_outcome(sim::ClientId client, const Learned& learned) override;
-  void on_client_crash(sim::ClientId client) override;
+                 const core::Answer<ClientProtocol>& answer) override {
+    clients_.on_answer(at, client, answer);
+  }
+  void on_outcome(sim::ClientId client, const Learned& learned) override {
+    clients_.on_outcome(client, learned);
+  }
+  void on_client_crash(sim::ClientId client) override { clients_.on_crash(client); }
   void on_step(core::NodeId node, const core::Input<Protocol>& input,
                const core::Ready<Protocol>& ready) override;
   void on_ready(core::NodeId node, const core::Ready<Protocol>& ready) override;
@@ -60,6 +60,7 @@ class Promises final : public sim::Promises<Protocol, ClientProtocol, Guarantee,
   void on_overdue() override;
   void at_end() override;
 
+  bool needs_all() const override { return rules_.is_bootstrapping(); }
   std::optional<std::string> unserved() const override;
   std::vector<sim::Tally> tallies() const override;
   void add_to(core::Digest& digest) const override;
@@ -73,10 +74,7 @@ class Promises final : public sim::Promises<Protocol, ClientProtocol, Guarantee,
   std::set<core::NodeId> started_;
   bool has_restarted_ = false;                      // any of the nodes, ever
   std::map<Term, std::set<core::NodeId>> hearing_;  // since the heal: who hears that leader
-  kv::History history_;                             // what clients saw
-  std::map<std::pair<sim::ClientId, core::RequestId>, std::size_t> calls_;  // in it
-  std::set<std::pair<sim::ClientId, std::uint64_t>>
-      fresh_;  // work of the liveness phase to be done
+  Clients clients_;
 };
 
 template <class C>

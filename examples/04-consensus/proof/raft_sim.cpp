@@ -47,6 +47,19 @@ ChangeMembers draw_change(const Options& options, core::Prng& prng) {
   return change;
 }
 
+/// A restored follower is safe only while its leader stays in office, so those runs are calm.
+void draw_rare_faults(Options& options, core::Prng& prng) {
+  const bool is_calm = options.short_cuts == 0 && options.change_percent == 0;
+  if (is_calm && options.nodes >= 3 && prng.below(3) == 0) {
+    options.restored_disk = 1;
+    options.transfer_percent = 0;
+    options.election_timeout_ms = 600;
+    return;
+  }
+  options.late_messages = prng.below(4) == 0 ? 1 : 0;
+  options.lasting_one_way = draw(prng, 0, 1);
+}
+
 }  // namespace
 
 std::string key_name(std::uint64_t number) { return "key-" + std::to_string(number); }
@@ -94,6 +107,7 @@ Options System::draw_options(core::Prng& prng) {
   draw_power_cuts(options, prng);
   draw_heaps(options, prng);
   draw_long_tails(options, prng);
+  draw_rare_faults(options, prng);
   return options;
 }
 
@@ -195,6 +209,12 @@ sim::Cluster System::cluster(const Options& options) {
   // A majority of the members may be one node: with its disk all is lost.
   if (options.change_percent > 0)
     cluster.without = cluster.without | sim::FaultSet{sim::Fault::lost_disk};
+  cluster.late_messages = options.late_messages != 0;
+  // A node that sends but never receives is harmless only with pre-vote and check-quorum.
+  cluster.lasting_one_way =
+      options.lasting_one_way != 0 && options.pre_vote != 0 && options.check_quorum != 0;
+  cluster.restored_disk = options.restored_disk != 0;
+  if (cluster.restored_disk) cluster.without = faults().without(sim::client_faults);
   return cluster;
 }
 

@@ -1,5 +1,5 @@
 // The cluster as the simulator sees it (lib/sim/system.hpp): nodes that all know each other, and
-// clients that change and read a few keys. What must hold is in raft_laws.hpp.
+// clients that change and read a few keys. What must hold is in full_checker.hpp.
 #pragma once
 
 #include <cstdint>
@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "client.hpp"
+#include "full_checker.hpp"
 #include "raft.hpp"
-#include "raft_laws.hpp"
 #include "sim/system.hpp"
 #include "wire/type.hpp"
 
@@ -46,6 +46,9 @@ struct Options {
   std::uint32_t pulse_ms = 0;           // the work comes in heaps, so far apart; 0: at any time
   std::uint32_t value_bytes = 1 << 20;  // no value may be longer
   std::uint32_t store_bytes = 1 << 24;  // nor all keys and values together
+  std::uint32_t late_messages = 0;      // 1: yes; sim::Cluster explains these three
+  std::uint32_t lasting_one_way = 0;
+  std::uint32_t restored_disk = 0;  // and no other fault of nodes or their links
 };
 
 constexpr auto describe(wire::Type<Options>) {
@@ -76,7 +79,10 @@ constexpr auto describe(wire::Type<Options>) {
                            wire::field<25>("power_cuts", &Options::power_cuts),
                            wire::field<26>("pulse_ms", &Options::pulse_ms),
                            wire::field<30>("value_bytes", &Options::value_bytes),
-                           wire::field<31>("store_bytes", &Options::store_bytes));
+                           wire::field<31>("store_bytes", &Options::store_bytes),
+                           wire::field<32>("late_messages", &Options::late_messages),
+                           wire::field<33>("lasting_one_way", &Options::lasting_one_way),
+                           wire::field<34>("restored_disk", &Options::restored_disk));
 }
 
 /// "key-0" and so on: the keys that clients change and read.
@@ -89,7 +95,7 @@ struct System {
   using Core = Raft;
   using Client = raft::Client;
   using Options = raft::Options;
-  using Checker = Laws;
+  using Checker = FullChecker;
 
   static constexpr std::string_view name = "consensus";
 

@@ -1,5 +1,5 @@
-// The rules of Raft that can be checked from outside a node: their names, what they require, and
-// where the book explains them. rules.hpp checks them.
+// The rules of Raft that the simulator checks: their names, what they require, and where they are
+// explained. rules.hpp checks them from outside a node, and invariants.hpp inside the shipped core.
 #pragma once
 
 #include <cstdint>
@@ -35,17 +35,33 @@ enum class Rule : std::uint8_t {
   // Progress after the faults have ended, which promises.hpp checks.
   election_liveness,
   replication_liveness,
+  // Only in the shipped core.
+  election_timer,
+  monotonic_state,
+  prompt_commit,
+  same_state,
+  exactly_once,
+  read_index,
+  truthful_responses,
+  request_timeout,
+  bootstrap,
+  latest_configuration,
+  safe_change,
+  catch_up_first,
+  connected_members,
 };
 
 struct RuleText {
   std::string_view name;
+  std::string_view checker;  // under which raft_sim reports it
   std::string_view requirement;
-  std::string_view page;     // of the book
+  std::string_view page;     // of the book, or the README
   std::string_view section;  // a heading on that page
 };
 
 /// In the order of Rule.
 std::span<const RuleText> rule_texts();
+const RuleText& text_of(Rule rule);
 
 /// "RULE NAME: sentence".
 std::string violation_of(Rule rule, const std::string& sentence);
@@ -60,6 +76,11 @@ struct Position {
 
 /// No simulated log is longer, so a higher index is a mistake and must not be allocated.
 inline constexpr Index max_simulated_index = 100'000;
+
+template <class... Kinds>
+bool is_one_of(const Message& message) {
+  return (std::holds_alternative<Kinds>(message) || ...);
+}
 
 /// The term that the sender was in, if the message shows it.
 std::optional<Term> sender_term(const Message& message);

@@ -14,7 +14,7 @@ void Rules::report(Rule rule, const std::string& what) {
   const bool is_consequence = !violated_.empty() && *violated_.begin() <= group;
   if (is_consequence) return;
   violated_.insert(group);
-  new_violations_.push_back({group, violation_of(rule, what)});
+  new_violations_.push_back({group, rule, what});
 }
 
 bool Rules::leads(core::NodeId node, Term term) const {
@@ -22,15 +22,25 @@ bool Rules::leads(core::NodeId node, Term term) const {
   return leader != leaders_.end() && leader->second == node;
 }
 
+std::set<core::NodeId> Rules::voters_of(core::NodeId candidate, Term term) const {
+  const auto& voters = nodes_.at(candidate).voters;
+  return voters.contains(term) ? voters.at(term) : std::set<core::NodeId>{};
+}
+
+std::set<core::NodeId> Rules::disks_with(Position entry) const {
+  std::set<core::NodeId> disks;
+  for (const auto& [id, node] : nodes_) {
+    if (entry.index <= node.snapshot || node.durable_entries.contains(entry)) disks.insert(id);
+  }
+  return disks;
+}
+
 // ---- Inputs are evidence ------------------------------------------------------------------------
 
 void Rules::on_input(core::NodeId node, const core::Input<Protocol>& input) {
   Observed& self = nodes_[node];
   if (const auto* start = std::get_if<core::Start<Protocol>>(&input)) {
-    self.process = {};
-    self.term_before_restart = self.term;
-    on_durable(node, start->recovered.snapshot);
-    for (const auto& write : start->recovered.log) on_durable(node, write.records);
+    on_start(node, *start);
   } else if (const auto* persisted = std::get_if<core::Persisted>(&input)) {
     const auto is_synced = [&](const core::Write<Protocol>& write) {
       return write.lane == persisted->lane && write.seq <= persisted->seq;
@@ -41,9 +51,26 @@ void Rules::on_input(core::NodeId node, const core::Input<Protocol>& input) {
     std::erase_if(self.process.unsynced, is_synced);
   } else if (const auto* request = std::get_if<core::Request<Protocol>>(&input)) {
     self.process.requests[{request->session, request->request}] = {request->command, last_write_};
+    if (std::holds_alternative<ChangeMembers>(request->command)) allow_membership_changes();
   } else if (const auto* received = std::get_if<core::Receive<Protocol>>(&input)) {
     on_receive(node, received->from, received->message);
   }
+}
+
+void Rules::on_start(core::NodeId node, const core::Start<Protocol>& start) {
+  Observed& self = nodes_[node];
+  if (self.incarnation > 0 && (start.disk != self.disk || start.incarnation <= self.incarnation)) {
+    lost_data_.insert(node);  // so it cannot be held to what it sent before
+    self.term = {};
+    self.votes.clear();
+    self.acknowledged.clear();
+  }
+  self.disk = start.disk;
+  self.incarnation = start.incarnation;
+  self.process = {};
+  self.term_before_restart = self.term;
+  on_durable(node, start.recovered.snapshot);
+  for (const auto& write : start.recovered.log) on_durable(node, write.records);
 }
 
 void Rules::on_receive(core::NodeId node, core::NodeId from, const Message& message) {
@@ -99,7 +126,8 @@ std::vector<Rules::Violation> Rules::on_output(core::NodeId node,
   process.unsynced.insert(process.unsynced.end(), ready.writes.begin(), ready.writes.end());
   // The reconstructed logs mean nothing after a violation, and their indexes cannot be trusted.
   const auto logs_are_valid = [&] {
-    return !violated_.contains(Group::election) && !violated_.contains(Group::log);
+    return has_fixed_members_ && !violated_.contains(Group::election) &&
+           !violated_.contains(Group::log);
   };
   for (const core::Send<Protocol>& sent : ready.messages) {
     if (const auto term = sender_term(sent.message)) check_term(node, *term);
@@ -135,6 +163,9 @@ void Rules::check_election(core::NodeId node, const core::Send<Protocol>& sent) 
   };
   if (const auto* request = std::get_if<RequestVote>(&sent.message)) {
     check_is_current(request->term, " asked for votes in ");
+    if (request->founders) needs_bootstrap_ = true;
+  } else if (const auto* poll = std::get_if<RequestPreVote>(&sent.message)) {
+    if (poll->founders) needs_bootstrap_ = true;
   } else if (const auto* voted = std::get_if<Voted>(&sent.message); voted && voted->granted) {
     check_is_current(voted->term, " voted in ");
     if (!self.vote_requests.contains({voted->term, sent.to})) {
@@ -174,7 +205,7 @@ void Rules::check_leader(core::NodeId node, Term term) {
     report(Rule::election_safety,
            label(leader->second) + " and " + label(node) + " both lead in " + label(term));
   }
-  if (!is_new) return;
+  if (!is_new || !has_fixed_members_) return;
   nodes_[node].process.acks.try_emplace(term);
   const std::set<core::NodeId>& voters = nodes_[node].voters[term];
   if (is_majority(voters.size())) return;

@@ -1,4 +1,4 @@
-// Checks the rules in rule.hpp on what nodes receive, send and persist, for a fixed membership.
+// Checks the rules in rule.hpp on what nodes receive, send and persist.
 //
 // It never predicts what a node does next. It asks whether each claim that a node makes (a vote, an
 // acknowledgement, a commit index, a reply) is justified by what happened before. So a core is free
@@ -25,7 +25,8 @@ class Rules {
 
   struct Violation {
     Group group;
-    std::string what;  // "RULE: sentence"
+    Rule rule;
+    std::string what;
   };
 
   Rules(std::uint32_t nodes, const MachineLimits& limits)
@@ -35,6 +36,17 @@ class Rules {
   /// Returns the new violations. Each group has at most one in a run: the rest follow from it.
   std::vector<Violation> on_output(core::NodeId node, const core::Ready<Protocol>& ready);
 
+  /// Leaves out the rules that count a majority or reconstruct a log: both need a fixed membership.
+  void allow_membership_changes() { has_fixed_members_ = false; }
+
+  /// Whether the core needs every node for its first election, and has committed nothing yet.
+  bool is_bootstrapping() const { return needs_bootstrap_ && committed_.empty(); }
+  /// Whether the node's disk was ever replaced, or restored from a backup.
+  bool has_lost_data(core::NodeId node) const { return lost_data_.contains(node); }
+  /// The other nodes whose votes have reached the candidate.
+  std::set<core::NodeId> voters_of(core::NodeId candidate, Term term) const;
+  /// The nodes on which the entry has ever been durable.
+  std::set<core::NodeId> disks_with(Position entry) const;
   std::uint64_t leaders() const { return leaders_.size(); }
   void add_to(core::Digest& digest) const;
 
@@ -60,6 +72,8 @@ class Rules {
 
   struct Observed {
     Process process;
+    std::optional<core::DiskId> disk;
+    std::uint64_t incarnation = 0;
     // What it sent.
     Term term;
     Term term_before_restart;
@@ -90,6 +104,7 @@ class Rules {
   void report(Rule rule, const std::string& what);
   bool is_majority(std::size_t count) const { return count > size_ / 2; }
   bool leads(core::NodeId node, Term term) const;
+  void on_start(core::NodeId node, const core::Start<Protocol>& start);
   void on_receive(core::NodeId node, core::NodeId from, const Message& message);
   void on_durable(core::NodeId node, const std::vector<Record>& records);
   void check_term(core::NodeId node, Term term);
@@ -129,6 +144,10 @@ class Rules {
   Machine machine_;                       // after all of those
   std::map<Term, Position> committed_;    // the last entry that was called committed in that term
   Index last_write_ = 0;                  // that was acknowledged to a client
+  bool has_fixed_members_ = true;
+  bool has_sessions_ = false;  // then an entry may be a duplicate, and machine_ cannot tell
+  bool needs_bootstrap_ = false;
+  std::set<core::NodeId> lost_data_;
   std::set<Group> violated_;
   std::vector<Violation> new_violations_;
 };

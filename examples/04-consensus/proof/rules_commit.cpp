@@ -59,6 +59,7 @@ void Rules::allow_commit(const Terms& log, Index index) {
     entry.term = log[committable_.size()];
     const Payload& payload = payloads_[{entry.term, committable_.size() + 1}];
     if (const auto* change = std::get_if<Change>(&payload)) {
+      if (change->once) has_sessions_ = true;
       entry.operation = change->operation;
       entry.result = machine_.apply(change->operation);
       entry.value = machine_.ask({kv::key_of(change->operation)});
@@ -89,21 +90,18 @@ void Rules::check_commit(core::NodeId node, Term term, Index index) {
 void Rules::on_committed(core::NodeId node, Term term, Position entry) {
   if (entry.index <= committed_[term].index) return;
   committed_[term] = entry;
-  std::vector<core::NodeId> disks;
-  for (const auto& [id, other] : nodes_) {
-    if (entry.index <= other.snapshot || other.durable_entries.contains(entry)) disks.push_back(id);
-  }
+  const std::set<core::NodeId> disks = disks_with(entry);
   if (is_majority(disks.size())) return;
   report(Rule::persist_before_replying, label(node) + " committed " + label(entry) + " in " +
                                             label(term) + " when it was durable only on " +
-                                            sim::node_list(disks));
+                                            sim::node_list({disks.begin(), disks.end()}));
 }
 
 void Rules::check_reply(core::NodeId node, const core::Reply<Protocol>& reply) {
   const auto open = nodes_[node].process.requests.extract({reply.session, reply.request});
   const auto* executed = std::get_if<Executed>(&reply.result);
   // A single node sends no messages, so its log is unknown.
-  if (open.empty() || executed == nullptr || size_ == 1) return;
+  if (open.empty() || executed == nullptr || size_ == 1 || has_sessions_) return;
   const OpenRequest& request = open.mapped();
   if (const auto* write = std::get_if<ClientRequest>(&request.command)) {
     const bool is_stored = std::holds_alternative<kv::Stored>(executed->answer);

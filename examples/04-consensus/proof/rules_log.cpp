@@ -59,7 +59,8 @@ void Rules::check_candidate(core::NodeId node, const RequestVote& request) {
     return report(Rule::keep_acknowledged, claim + ", but it had acknowledged " + label(kept));
   }
   if (last.index > 0) log_of(node, last.term);  // in case it led that term unnoticed
-  nodes_[node].campaigns[request.term] = last;
+  Position& campaign = nodes_[node].campaigns[request.term];
+  campaign = std::max(campaign, last);  // a node that lost its disk repeats old terms
 }
 
 void Rules::check_restriction(core::NodeId node, Term term, core::NodeId candidate) {

@@ -137,7 +137,7 @@ void expect_caught(const Mistake& mistake, const std::string& words) {
 TEST(RaftRules, AcceptTheLastStage) { EXPECT_EQ(first_failure<Node>(0, 19), ""); }
 
 TEST(RaftRules, AcceptACoreWithPreVotePipeliningSnapshotsAndReadIndex) {
-  EXPECT_EQ(first_failure<Raft>(0, 19), "");
+  EXPECT_EQ(first_failure<Raft>(0, 99), "");
 }
 
 TEST(RaftRules, CatchASecondVote) {
@@ -222,7 +222,9 @@ class RaftRulesByHand : public testing::Test {
   void send(std::uint32_t from, std::uint32_t to, const Message& message) {
     NodeOutput ready;
     ready.messages.push_back({{to}, core::Lane::control, message});
-    for (const auto& violation : rules_.on_output({from}, ready)) last_ = violation.what;
+    for (const auto& violation : rules_.on_output({from}, ready)) {
+      last_ = violation_of(violation.rule, violation.what);
+    }
     rules_.on_input({to}, core::Receive<Protocol>{{from}, message});
   }
 

@@ -25,7 +25,7 @@ Options scripted_options() {
 
 template <class... Kinds>
 bool carries(const ScriptedCluster::Packet& packet) {
-  return (std::holds_alternative<Kinds>(packet.message) || ...);
+  return is_one_of<Kinds...>(packet.message);
 }
 
 bool connects(const ScriptedCluster::Packet& packet, ScriptedCluster::Id node,

@@ -34,6 +34,7 @@ struct AnySystem : System {
     options.max_entries = draw(prng, 1, 5);
     options.short_cuts = draw(prng, 0, 60);
     options.power_cuts = draw(prng, 20, 60);
+    options.late_messages = prng.below(3) == 0 ? 1 : 0;
     return options;
   }
 

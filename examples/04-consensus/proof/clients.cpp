@@ -1,0 +1,70 @@
+#include "clients.hpp"
+
+#include "raft_sim.hpp"
+
+namespace raft {
+
+void Clients::on_submit(sim::ClientId client, const Ask& ask) {
+  if (ask.number >= first_fresh_number) fresh_.insert({client, ask.number});
+}
+
+void Clients::on_call(core::Instant at, sim::ClientId client,
+                      const core::Call<ClientProtocol>& call) {
+  if (const auto* request = std::get_if<ClientRequest>(&call.command)) {
+    calls_[{client, call.request}] = add_write(at, *request);
+  } else if (const auto* query = std::get_if<ClientQuery>(&call.command)) {
+    if (query->consistency == Consistency::stale) return;
+    calls_[{client, call.request}] = history_.ask(at, query->query);
+  }
+}
+
+/// A retry with the same session and sequence number is the same operation.
+std::size_t Clients::add_write(core::Instant at, const ClientRequest& request) {
+  if (!request.once) return history_.ask(at, request.operation);
+  const auto [known, is_new] = numbered_.try_emplace(*request.once);
+  if (is_new) known->second = history_.ask(at, request.operation);
+  history_.ask_again(known->second);
+  return known->second;
+}
+
+void Clients::on_answer(core::Instant at, sim::ClientId client,
+                        const core::Answer<ClientProtocol>& answer) {
+  const auto call = calls_.extract({client, answer.request});
+  if (call.empty()) return;
+  const bool is_rejected = answer.result ? std::holds_alternative<Refused>(*answer.result)
+                                         : answer.result.error() == core::CallError::refused;
+  if (const auto* executed = answer.result ? std::get_if<Executed>(&*answer.result) : nullptr) {
+    history_.answer(call.mapped(), at, executed->answer);
+  } else if (!is_rejected) {
+    uncertain_.insert(call.mapped());
+  } else if (!uncertain_.contains(call.mapped())) {
+    history_.refuse(call.mapped());
+  }
+}
+
+void Clients::on_outcome(sim::ClientId client, const Learned& learned) {
+  if (std::holds_alternative<Executed>(learned.result)) fresh_.erase({client, learned.number});
+}
+
+void Clients::on_crash(sim::ClientId client) {
+  std::erase_if(fresh_, [&](const auto& work) { return work.first == client; });
+  std::erase_if(calls_, [&](const auto& call) { return call.first.first == client; });
+}
+
+std::optional<std::string> Clients::unserved() const {
+  if (fresh_.empty()) return {};
+  return "client " + std::to_string(fresh_.begin()->first.value) +
+         " is still retrying a request that never completes";
+}
+
+void Clients::add_to(core::Digest& digest) const {
+  history_.add_to(digest);
+  for (const auto& [call, operation] : calls_) {
+    digest.add(call.first).add(call.second).add(std::uint64_t{operation});
+  }
+  for (const auto& [once, operation] : numbered_) digest.add(once.session).add(once.sequence);
+  for (const std::size_t operation : uncertain_) digest.add(std::uint64_t{operation});
+  for (const auto& [client, number] : fresh_) digest.add(client).add(number);
+}
+
+}  // namespace raft

@@ -1,0 +1,42 @@
+// What the simulated clients observe: their history, and their requests of the liveness phase.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+
+#include "client.hpp"
+#include "kv_history.hpp"
+#include "sim/system.hpp"
+
+namespace raft {
+
+class Clients {
+ public:
+  void on_submit(sim::ClientId client, const Ask& ask);
+  void on_call(core::Instant at, sim::ClientId client, const core::Call<ClientProtocol>& call);
+  void on_answer(core::Instant at, sim::ClientId client,
+                 const core::Answer<ClientProtocol>& answer);
+  void on_outcome(sim::ClientId client, const Learned& learned);
+  void on_crash(sim::ClientId client);
+
+  /// A request of the liveness phase that has not completed, in words.
+  std::optional<std::string> unserved() const;
+  const kv::History& history() const { return history_; }
+  void add_to(core::Digest& digest) const;
+
+ private:
+  std::size_t add_write(core::Instant at, const ClientRequest& request);
+
+  kv::History history_;
+  std::map<std::pair<sim::ClientId, core::RequestId>, std::size_t> calls_;  // to their operations
+  std::map<Once, std::size_t> numbered_;                                    // likewise
+  std::set<std::size_t> uncertain_;  // operations with an attempt whose outcome is unknown
+  std::set<std::pair<sim::ClientId, std::uint64_t>> fresh_;
+};
+
+}  // namespace raft

@@ -1,0 +1,67 @@
+#include "full_checker.hpp"
+
+#include "raft_sim.hpp"
+#include "sim/plan.hpp"
+
+namespace raft {
+
+FullChecker::FullChecker(const Options& options)
+    : rules_(options.nodes, System::config(options, {}).machine),
+      invariants_(System::config(options, {})) {
+  if (options.first_members > 0) rules_.allow_membership_changes();
+}
+
+void FullChecker::on_fault(core::Instant, const sim::Line& line) {
+  const auto* restore = std::get_if<sim::Restore>(&line.action);
+  if (restore == nullptr) return;
+  if (restore->node == invariants_.leader()) {
+    is_leader_restored_ = true;
+  } else {
+    ++restored_followers_;
+  }
+}
+
+void FullChecker::on_step(core::Instant, core::NodeId node, const core::Now& now,
+                          const Input& input, const Ready& ready, Cores cores) {
+  noted_.clear();
+  const std::optional<Raft>& raft = cores[node.value - 1];
+  if (!raft || is_leader_restored_) return;
+  rules_.on_input(node, input);
+  invariants_.check({now.mono, *raft, input, ready, rules_});
+}
+
+void FullChecker::on_ready(core::Instant, core::NodeId node, const Ready& ready, Cores) {
+  if (is_leader_restored_) return;
+  invariants_.end_turn(node);
+  take(invariants_);
+  for (const Rules::Violation& violation : rules_.on_output(node, ready)) {
+    broken(std::string(text_of(violation.rule).checker), violation.what);
+  }
+  if (const auto& finding = found()) noted_ = {*finding};
+}
+
+std::optional<sim::Finding> FullChecker::at_end(core::Instant, Cores) {
+  if (is_leader_restored_) return found();
+  if (const auto wrong = clients_.history().what_is_wrong()) broken("linearizable", *wrong);
+  return found();
+}
+
+std::optional<std::string> FullChecker::unserved() const {
+  return is_leader_restored_ ? std::nullopt : clients_.unserved();
+}
+
+std::vector<sim::Tally> FullChecker::tallies() const {
+  std::vector<sim::Tally> all = invariants_.tallies();
+  all.push_back({"follower-restored", restored_followers_});
+  return all;
+}
+
+std::uint64_t FullChecker::digest() const {
+  core::Digest state;
+  rules_.add_to(state);
+  invariants_.add_to(state);
+  clients_.add_to(state);
+  return state.add(std::uint64_t{is_leader_restored_}).value();
+}
+
+}  // namespace raft

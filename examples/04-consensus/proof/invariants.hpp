@@ -1,0 +1,137 @@
+// Checks what the messages of the shipped core do not show: timers, followers' commit indexes, state
+// machines and configurations. Each invariant compares a node with its own previous step, or with
+// the committed log. None predicts what the node does next.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <tuple>
+#include <utility>
+#include <vector>
+
+#include "raft.hpp"
+#include "rules.hpp"
+#include "sim/judge.hpp"
+
+namespace raft {
+
+class Invariants : public sim::Judge {
+ public:
+  struct Step {
+    core::Instant now;  // by the node's clock
+    const Raft& raft;   // after the step
+    const Input& input;
+    const Ready& ready;  // of the whole turn so far
+    const Rules& rules;
+
+    template <class M>
+    const M* received() const {
+      const auto* receive = std::get_if<core::Receive<Protocol>>(&input);
+      return receive == nullptr ? nullptr : std::get_if<M>(&receive->message);
+    }
+    /// 0 unless the input is a message.
+    core::NodeId sender() const;
+    Position last_entry() const { return {raft.log().last_term(), raft.log().last_index()}; }
+  };
+
+  explicit Invariants(Config config) : config_(std::move(config)) {}
+
+  void check(const Step& step);
+  void end_turn(core::NodeId node);
+
+  bool has_committed() const { return !committed_.empty(); }
+  /// Of the latest term that had one.
+  core::NodeId leader() const;
+  std::vector<sim::Tally> tallies() const;
+  void add_to(core::Digest& digest) const;
+
+ private:
+  /// The node that forwarded a request (0: none), and the two numbers that identify it there.
+  using RequestKey = std::tuple<core::NodeId, std::uint64_t, std::uint64_t>;
+
+  struct Request {
+    Command command;
+    core::Instant arrived;
+    bool at_leader = false;
+    Index committed = 0;      // on any node, when it arrived
+    std::uint64_t round = 0;  // the last that this node had sent by then
+    Position entry;           // that was appended for it; index 0: none
+  };
+
+  /// A node after its previous step.
+  struct Before {
+    Term term;
+    core::NodeId voted_for;
+    Role role = Role::follower;
+    core::Instant election_deadline;
+    Position last_entry;
+    Index commit_index = 0;
+    Members members;
+    Index members_index = 0;
+    std::map<core::NodeId, Index> match_index;
+    Index catch_up_goal = 0;  // the commit index when new voters were requested
+    std::set<core::NodeId> peers;
+    std::map<core::WriteSeq, Position> log_ends;  // after the last durable write and each later one
+    std::map<RequestKey, Request> requests;
+    std::uint64_t round = 0;
+    std::map<core::NodeId, std::uint64_t> confirmed_rounds;
+    std::size_t checked_messages = 0;  // in this turn
+    std::size_t checked_replies = 0;
+  };
+
+  struct Committed {
+    Term term;
+    Term committed_in;
+  };
+
+  /// Digests.
+  struct State {
+    std::uint64_t sessions = 0;
+    std::uint64_t machine = 0;
+  };
+
+  // invariants.cpp
+  void report(Rule rule, const Step& step, const std::string& what);
+  static void remember(const Step& step, Before& before);
+  void check_timer(const Step& step, const Before& before);
+  void check_vote(const Step& step, const Before& before);
+  void check_new_leader(const Step& step, const Before& before);
+  void check_progress(const Step& step, const Before& before);
+
+  // invariants_log.cpp
+  static void track_log_end(const Step& step, Before& before);
+  void check_restart(const Step& step, const Before& before);
+  void check_new_entries(const Step& step, const Before& before);
+  void check_first_commit(const Step& step, const Before& before);
+  void check_commit(const Step& step, const Before& before);
+  void check_state(const Step& step);
+
+  // invariants_members.cpp
+  void check_members(const Step& step, Before& before);
+  void check_new_members(const Step& step, const Before& before);
+  void check_changed(const Step& step, const ChangeMembers& change, Index after);
+
+  // invariants_requests.cpp
+  void track_request(const Step& step, Before& before) const;
+  void check_responses(const Step& step, Before& before);
+  void check_response(const Step& step, Before& before, const RequestKey& key,
+                      const Result& result);
+  void check_read(const Step& step, const Before& before, const Request& request);
+
+  Config config_;
+  std::map<core::NodeId, Before> nodes_;
+  std::map<Term, core::NodeId> leaders_;
+  std::map<Position, std::pair<Term, Payload>> entries_;  // with the term of the previous entry
+  std::vector<Committed> committed_;                      // index i is at [i - 1]
+  std::map<Index, Members> configurations_;               // committed ones
+  std::map<Index, State> states_;                         // after applying that index
+  std::map<Once, Answer> results_;
+  std::uint64_t installed_snapshots_ = 0;
+  std::uint64_t transfers_ = 0;
+};
+
+}  // namespace raft

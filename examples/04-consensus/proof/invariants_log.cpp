@@ -1,0 +1,125 @@
+// Invariants: the log, what is committed, and the state machine.
+#include <algorithm>
+#include <iterator>
+#include <ranges>
+
+#include "invariants.hpp"
+#include "sim/sentences.hpp"
+
+namespace raft {
+
+void Invariants::track_log_end(const Step& step, Before& before) {
+  auto& ends = before.log_ends;
+  if (ends.empty()) ends[{}] = step.last_entry();
+  for (const auto& write : step.ready.writes) {
+    if (write.lane == core::Lane::control) ends.try_emplace(write.seq, step.last_entry());
+  }
+  const auto* persisted = std::get_if<core::Persisted>(&step.input);
+  if (persisted != nullptr && persisted->lane == core::Lane::control) {
+    ends.erase(ends.begin(), std::prev(ends.upper_bound(persisted->seq)));
+  }
+  const auto* snapshot = step.received<InstallSnapshot>();
+  if (snapshot == nullptr) return;
+  const Position last{snapshot->last_included_term, snapshot->last_included_index};
+  if (step.raft.log().has(last.index, last.term)) return;
+  for (auto& [seq, end] : ends) end = std::min(end, last);  // the snapshot may replace the log
+}
+
+void Invariants::check_restart(const Step& step, const Before& before) {
+  const Log& log = step.raft.log();
+  for (Index index = log.base_index() + 1; index <= log.last_index(); ++index) {
+    const Position position{log.term_at(index), index};
+    const auto written = entries_.find(position);
+    if (written != entries_.end() && written->second.second == log.at(index).payload) continue;
+    return report(Rule::persistent_state, step,
+                  "recovered an entry at " + label(position) + " that no node wrote there; its " +
+                      "snapshot ends at " + std::to_string(log.base_index()));
+  }
+  if (before.log_ends.empty() || step.rules.has_lost_data(step.raft.self())) return;
+  const Position durable = std::ranges::min(std::views::values(before.log_ends));
+  if (step.last_entry() >= durable) return;
+  report(Rule::persistent_state, step,
+         "restarted without " + label(durable) + ", which was durable; its snapshot ends at " +
+             std::to_string(log.base_index()));
+}
+
+/// If an entry has the same predecessor everywhere, then by induction the logs match up to it.
+void Invariants::check_new_entries(const Step& step, const Before& before) {
+  if (step.last_entry() == before.last_entry) return;
+  const Log& log = step.raft.log();
+  const bool has_grown = log.has(before.last_entry.index, before.last_entry.term);
+  if (!has_grown && step.raft.role() == Role::leader) {
+    report(Rule::leader_append_only, step, "deleted " + label(before.last_entry) + " as leader");
+  }
+  const Index checked = std::max(log.base_index(), has_grown ? before.last_entry.index : 0);
+  for (Index index = checked + 1; index <= log.last_index(); ++index) {
+    const Position position{log.term_at(index), index};
+    const std::pair entry(log.term_at(index - 1), log.at(index).payload);
+    if (entries_.try_emplace(position, entry).first->second == entry) continue;
+    report(Rule::log_matching, step,
+           "has " + label(position) + " with a different command or predecessor than other nodes");
+  }
+}
+
+void Invariants::check_first_commit(const Step& step, const Before& before) {
+  const Raft& raft = step.raft;
+  const Position entry{raft.log().term_at(raft.commit_index()), raft.commit_index()};
+  const std::set<core::NodeId> disks = step.rules.disks_with(entry);
+  if (before.role != Role::leader || raft.log().base_index() > committed_.size()) {
+    return report(Rule::state_machine_safety, step,
+                  "committed " + label(entry) + " before any leader did");
+  }
+  if (entry.term != raft.current_term()) {
+    report(Rule::current_term_commit, step, "committed " + label(entry) + " by counting replicas");
+  }
+  if (!is_quorum(before.members, disks)) {
+    report(Rule::commit_rule, step,
+           "committed " + label(entry) + " when it was durable only on " +
+               sim::node_list({disks.begin(), disks.end()}));
+  }
+  for (Index index = committed_.size() + 1; index <= entry.index; ++index) {
+    committed_.push_back({raft.log().term_at(index), raft.current_term()});
+    const auto* members = std::get_if<Members>(&raft.log().at(index).payload);
+    if (members != nullptr) configurations_[index] = *members;
+  }
+}
+
+void Invariants::check_commit(const Step& step, const Before& before) {
+  const Log& log = step.raft.log();
+  const Index last = step.raft.commit_index();
+  if (last > committed_.size()) check_first_commit(step, before);
+  if (found()) return;
+  for (Index index = before.commit_index + 1; index <= last; ++index) {
+    const Term term = committed_[index - 1].term;
+    if (log.has(index, term)) continue;
+    report(Rule::state_machine_safety, step,
+           "committed " + label(Position{log.term_at(index), index}) +
+               ", but the entry that was committed there is from " + label(term));
+  }
+  check_state(step);
+}
+
+void Invariants::check_state(const Step& step) {
+  const Raft& raft = step.raft;
+  core::Digest sessions;
+  for (const auto& [session, state] : raft.sessions().all()) {
+    sessions.add(session).add(state.sequence).add(state.used_at);
+    const auto first = results_.try_emplace({session, state.sequence}, state.answer).first;
+    if (first->second == state.answer) continue;
+    report(Rule::exactly_once, step,
+           "has a second result for write " + std::to_string(state.sequence) + " of session " +
+               std::to_string(session.value) + " after applying " + index_label(state.used_at));
+  }
+  core::Digest machine;
+  raft.machine().add_to(machine);
+  const State own{sessions.value(), machine.value()};
+  const State& first = states_.try_emplace(raft.last_applied(), own).first->second;
+  if (own.sessions == first.sessions && own.machine == first.machine) return;
+  const bool is_loaded = raft.last_applied() == raft.log().base_index();
+  report(Rule::same_state, step,
+         (is_loaded ? "loaded a snapshot of " : "applied ") + index_label(raft.last_applied()) +
+             (own.machine == first.machine ? ", but its sessions" : ", but its keys and values") +
+             " differ from those of the first node that applied it");
+}
+
+}  // namespace raft

@@ -42,7 +42,7 @@ class Elections(ClusterTest):
         self.assertEqual(headers["Retry-After"], "1")
         self.assertNotIn("Raft-Leader", headers)
         self.assertEqual(json.loads(body)["reason"], "no_leader")
-        alone.wait_for_line("hears no leader: asks node 2, node 3, node 4 and node 5")
+        alone.wait_for_line("election timeout: asks node 2, node 3, node 4 and node 5")
 
 
 class Keys(ClusterTest):
@@ -174,7 +174,7 @@ class Crashes(ClusterTest):
         for writer in writers:
             writer.stopping.set()
         starts = [
-            cluster.start(number).wait_for_line(r"starts; its log goes up to entry (\d+)")
+            cluster.start(number).wait_for_line(r"starts; its log ends at entry (\d+)")
             for number in cluster.numbers
         ]
         # A node that the others could not reach yet may have had nothing.
@@ -193,7 +193,7 @@ class Crashes(ClusterTest):
         cluster.running[old.number] = old
         wait_for(lambda: old.cluster().get("leader") not in (None, old.number), "a new follower")
         self.assertEqual(old.get("a"), b"after")
-        old.wait_for_line(r"leads no more")
+        old.wait_for_line(r"steps down")
 
 
 class Majorities(ClusterTest):

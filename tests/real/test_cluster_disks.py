@@ -79,7 +79,7 @@ class Clusters(Mistakes):
             self.lose_disk(number)
         one, two = self.start_some(cluster, 1, 2)
         for node in (one, two):
-            node.wait_for_line(r"waits for node 3: a cluster is founded when all in --peers have been")
+            node.wait_for_line(r"waits for node 3: bootstrapping needs every node in --peers")
             self.assertEqual(node.put("a", "1")[2], "not_done")
         self.start_some(cluster, 3)
         cluster.wait_for_leader()

@@ -30,7 +30,7 @@ Index Log::last_not_above(Index index, Term term) const {
 }
 
 void Log::truncate(Index first) {
-  core::require(first > base_index_, "what a snapshot stands for stays");
+  core::require(first > base_index_, "compacted entries are never truncated");
   entries_.resize(std::min<std::size_t>(entries_.size(), first - base_index_ - 1));
 }
 

@@ -106,14 +106,14 @@ std::optional<Members> changed(const Members& members, const std::vector<MemberC
 
 SnapshotHead Membership::at(Index index, Term term) const {
   const auto behind = known_.upper_bound(index);
-  core::require(behind != known_.begin(), "the members at that place are known");
+  core::require(behind != known_.begin(), "the configuration at that index is known");
   const auto& [members_index, members] = *std::prev(behind);
   return {index, term, members, members_index};
 }
 
 bool Membership::is_voter_from(Index index, core::NodeId node) const {
   const auto behind = known_.upper_bound(index);
-  core::require(behind != known_.begin(), "the members at that place are known");
+  core::require(behind != known_.begin(), "the configuration at that index is known");
   return std::any_of(std::prev(behind), known_.end(),
                      [&](const auto& entry) { return is_voter(entry.second, node); });
 }

@@ -73,7 +73,7 @@ void Raft::store(const core::Now& now, Index prev_log_index, std::span<const Ent
     ++index;
   }
   if (entries.empty()) return;
-  core::require(index > commit_index_, "what is committed stays");
+  core::require(index > commit_index_, "committed entries are never overwritten");
   const bool changes_members =
       membership_.index() >= index || std::ranges::any_of(entries, is_about_members);
   set_log(index, entries, {journal_.last_write().value + 1});

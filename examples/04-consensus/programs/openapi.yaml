@@ -1,21 +1,21 @@
-# A node's HTTP, for people and for tools. Each node serves this file at /openapi.yaml; a test sends it
-# thousands of requests drawn from it, and compares every answer with what stands here.
+# A node's HTTP API. Each node serves this file at /openapi.yaml. A test generates thousands of requests
+# from it, and checks every response against it.
 openapi: 3.1.0
 info:
   title: A key-value store on a Raft cluster
   version: "1"
-  summary: Loses nothing that it has acknowledged as long as a majority of its disks is left.
+  summary: Loses no acknowledged write as long as a majority of its disks survives.
   description: |
-    Any node may be asked; it hands the request on to the leader. Raft-Leader in an answer names the
-    leader, if the node that answers knows one.
+    Any node accepts a request and forwards it to the leader. The Raft-Leader response header names
+    the leader, if the node knows it.
 
-    Every error is a problem document (RFC 9457). Its member outcome says "not_done" when nothing was
-    changed and nothing will be, and "unknown" when nobody can tell. Errors of the host have no such
-    member: 403 or 421 (a foreign Origin or Host), 404 (no such path), 405, 408 (the request did not
-    arrive whole), 413 (a body above 1 MiB), 417, 431, 501, 505, and 503 (too many connections, or
-    the node is stopping). After those below 500 nothing was done; take the others for unknown.
+    Every error is a problem document (RFC 9457). Its outcome field is "not_done" if nothing was or
+    will be changed, and "unknown" if the request may take effect. Errors from the HTTP layer have no
+    outcome: 403 or 421 (a foreign Origin or Host), 404 (no such path), 405, 408 (an incomplete
+    request), 413 (a body above 1 MiB), 417, 431, 501, 505, and 503 (too many connections, or the
+    node is stopping). Those below 500 changed nothing; treat the others as unknown.
 
-    HEAD is taken wherever GET is. Integers have no exponent. A write is rejected with 400 if it has
+    HEAD works wherever GET does. Integers have no exponent. A write is rejected with 400 if it has
     one of these headers and its operation does not list it: If-Match, If-None-Match,
     If-Unmodified-Since, If, Content-Range, Range, Idempotency-Key.
 servers: [{url: /}]
@@ -25,17 +25,17 @@ paths:
     parameters: [{$ref: "#/components/parameters/Key"}]
     get:
       operationId: get
-      summary: The value of a key
+      summary: Read a key
       parameters:
         - name: consistency
           in: query
           description: |
-            With linearizable, the value is what the last change before the question left, or a later
-            one. With stale, it is what this node has: it may be behind.
+            A linearizable read reflects every write that completed before it began. A stale read uses
+            this node's replica, which may lag.
           schema: {enum: [linearizable, stale], default: linearizable}
       responses:
         "200":
-          description: Its bytes.
+          description: The value.
           headers:
             ETag: {$ref: "#/components/headers/Version"}
             Raft-Leader: {$ref: "#/components/headers/Leader"}
@@ -47,7 +47,7 @@ paths:
         "503": {$ref: "#/components/responses/Later"}
     put:
       operationId: put
-      summary: Give a key a value
+      summary: Write a key
       parameters:
         - $ref: "#/components/parameters/IfMatch"
         - $ref: "#/components/parameters/IfNoneMatch"
@@ -76,7 +76,7 @@ paths:
         - $ref: "#/components/parameters/Sequence"
         - $ref: "#/components/parameters/Cluster"
       responses:
-        "204": {description: There is no such key now.}
+        "204": {description: The key was deleted or did not exist.}
         "400": {$ref: "#/components/responses/BadRequest"}
         "405": {$ref: "#/components/responses/OtherMethod"}
         "409": {$ref: "#/components/responses/Old"}
@@ -91,7 +91,7 @@ paths:
     parameters: [{$ref: "#/components/parameters/Key"}]
     post:
       operationId: append
-      summary: Add to the end of a value, or make the key
+      summary: Append to a value, creating the key if necessary
       parameters:
         - $ref: "#/components/parameters/Session"
         - $ref: "#/components/parameters/Sequence"
@@ -112,16 +112,16 @@ paths:
   /sessions:
     post:
       operationId: open_session
-      summary: Open a session, in which each change is made once however often it is sent
+      summary: Open a session, which deduplicates retried writes
       description: |
-        The client numbers its changes 1, 2, 3, ... and has one under way at a time. When there are
-        too many sessions, the one that was not used for the longest is closed.
+        The client numbers its writes 1, 2, 3, ... and has at most one in flight. When there are too
+        many sessions, the least recently used one expires.
       requestBody:
         required: false
         content: {application/json: {schema: {type: object, additionalProperties: false}}}
       responses:
         "201":
-          description: It is open.
+          description: The new session.
           headers:
             Raft-Cluster:
               description: The cluster's ID. Send it with every write in this session.
@@ -144,10 +144,10 @@ paths:
   /cluster:
     get:
       operationId: cluster
-      summary: What this node knows of the cluster
+      summary: This node's view of the cluster
       responses:
         "200":
-          description: Its own view; others may have another for a while.
+          description: Other nodes may temporarily disagree.
           content: {application/json: {schema: {$ref: "#/components/schemas/Cluster"}}}
         "400": {$ref: "#/components/responses/BadRequest"}
         "405": {$ref: "#/components/responses/OtherMethod"}
@@ -155,10 +155,10 @@ paths:
   /log:
     get:
       operationId: log
-      summary: The end of this node's log, and what it knows of the others
+      summary: This node's latest entries, peers and events
       responses:
         "200":
-          description: What its live page shows beside /cluster.
+          description: The dashboard shows this together with /cluster.
           content:
             application/json:
               schema:
@@ -167,7 +167,7 @@ paths:
                 additionalProperties: false
                 properties:
                   entries:
-                    description: The last few, the oldest first.
+                    description: The latest entries, oldest first.
                     type: array
                     items:
                       type: object
@@ -176,7 +176,7 @@ paths:
                       properties:
                         index: {type: integer, minimum: 1}
                         term: {type: integer, minimum: 0}
-                        change: {type: string, description: For a person.}
+                        change: {type: string, description: A human-readable summary.}
                   nodes:
                     description: The other members.
                     type: array
@@ -186,13 +186,13 @@ paths:
                       additionalProperties: false
                       properties:
                         id: {$ref: "#/components/schemas/NodeId"}
-                        heard: {type: boolean, description: It has said something to this node lately.}
+                        heard: {type: boolean, description: Whether a message from it arrived recently.}
                         match_index:
-                          description: Up to where it is known to have the log. Only a leader knows.
+                          description: The highest index that it has acknowledged. Present only on the leader.
                           type: integer
                           minimum: 0
                   told:
-                    description: The last lines of the node's story, the oldest first.
+                    description: The node's latest events, oldest first.
                     type: array
                     items:
                       type: object
@@ -200,7 +200,7 @@ paths:
                       additionalProperties: false
                       properties:
                         number: {type: integer, minimum: 1}
-                        at_ms: {type: integer, minimum: 0, description: Since 1970.}
+                        at_ms: {type: integer, minimum: 0, description: Unix time in milliseconds.}
                         line: {type: string}
         "400": {$ref: "#/components/responses/BadRequest"}
         "405": {$ref: "#/components/responses/OtherMethod"}
@@ -208,7 +208,7 @@ paths:
   /cluster/members:
     post:
       operationId: change_members
-      summary: Take members in, let them go, or change their roles
+      summary: Add or remove members, or change their roles
       requestBody:
         required: true
         content:
@@ -226,7 +226,7 @@ paths:
                       maxItems: 15
                       items: {$ref: "#/components/schemas/MemberChange"}
       responses:
-        "204": {description: "The members have changed; or, if several do, the cluster is on its way to it."}
+        "204": {description: "The new configuration (a joint one, if several voters change) is committed."}
         "400": {$ref: "#/components/responses/BadRequest"}
         "405": {$ref: "#/components/responses/OtherMethod"}
         "409": {$ref: "#/components/responses/MembersChange"}
@@ -241,9 +241,9 @@ paths:
       - {name: id, in: path, required: true, schema: {$ref: "#/components/schemas/NodeId"}}
     delete:
       operationId: remove_member
-      summary: Let a member go
+      summary: Remove a member
       responses:
-        "204": {description: "It belongs to the cluster no more, or never did: whoever had no answer may ask again."}
+        "204": {description: "The node was removed or was not a member, so retrying is safe."}
         "400": {$ref: "#/components/responses/BadRequest"}
         "405": {$ref: "#/components/responses/OtherMethod"}
         "409": {$ref: "#/components/responses/MembersChange"}
@@ -255,7 +255,7 @@ paths:
   /cluster/transfer:
     post:
       operationId: transfer
-      summary: Let another voter lead
+      summary: Transfer the leadership to another voter
       requestBody:
         required: true
         content:
@@ -266,7 +266,7 @@ paths:
               additionalProperties: false
               properties: {to: {$ref: "#/components/schemas/NodeId"}}
       responses:
-        "204": {description: It leads.}
+        "204": {description: The leadership was handed over.}
         "400": {$ref: "#/components/responses/BadRequest"}
         "404": {$ref: "#/components/responses/NotFound"}
         "405": {$ref: "#/components/responses/OtherMethod"}
@@ -279,7 +279,7 @@ paths:
   /health:
     get:
       operationId: health
-      summary: Is the node well?
+      summary: Is the node running?
       responses:
         "200":
           description: It is. See /ready for whether it can serve requests.
@@ -318,7 +318,7 @@ paths:
   /metrics:
     get:
       operationId: metrics
-      summary: Numbers for Prometheus
+      summary: Prometheus metrics
       responses:
         "200":
           description: Counters and gauges in Prometheus's text format.
@@ -328,10 +328,10 @@ paths:
   /state:
     get:
       operationId: state
-      summary: What the node holds
+      summary: The node's internal state
       responses:
         "200":
-          description: What /cluster tells, for whom it has voted, its starts, and how much it stores.
+          description: The contents of /cluster, plus the node's vote, incarnation and number of keys.
           content:
             application/json:
               schema:
@@ -340,10 +340,10 @@ paths:
                 additionalProperties: false
                 properties:
                   cluster: {$ref: "#/components/schemas/Cluster"}
-                  voted_for: {description: 0 for nobody., type: integer, minimum: 0, maximum: 4294967295}
+                  voted_for: {description: 0 if it has not voted., type: integer, minimum: 0, maximum: 4294967295}
                   incarnation: {type: integer, minimum: 1}
                   keys: {type: integer, minimum: 0}
-                  version: {description: Counts the changes of the store., type: integer, minimum: 0}
+                  version: {description: The store's latest version., type: integer, minimum: 0}
         "405": {$ref: "#/components/responses/OtherMethod"}
 
   /openapi.yaml:
@@ -360,10 +360,10 @@ paths:
   /:
     get:
       operationId: page
-      summary: The live page, for a person
+      summary: The dashboard
       responses:
         "200":
-          description: It shows what /cluster and /log say, and asks again twice a second.
+          description: An HTML page that polls /cluster and /log.
           content: {text/html: {schema: {type: string}}}
         "400": {$ref: "#/components/responses/BadRequest"}
         "405": {$ref: "#/components/responses/OtherMethod"}
@@ -371,10 +371,10 @@ paths:
   /page.css:
     get:
       operationId: page_style
-      summary: Of the live page
+      summary: The dashboard's stylesheet
       responses:
         "200":
-          description: How it looks.
+          description: A stylesheet.
           content: {text/css: {schema: {type: string}}}
         "400": {$ref: "#/components/responses/BadRequest"}
         "405": {$ref: "#/components/responses/OtherMethod"}
@@ -382,10 +382,10 @@ paths:
   /page.js:
     get:
       operationId: page_script
-      summary: Of the live page
+      summary: The dashboard's main script
       responses:
         "200":
-          description: What it does.
+          description: A script.
           content: {text/javascript: {schema: {type: string}}}
         "400": {$ref: "#/components/responses/BadRequest"}
         "405": {$ref: "#/components/responses/OtherMethod"}
@@ -393,10 +393,10 @@ paths:
   /view.js:
     get:
       operationId: page_view
-      summary: Of the live page
+      summary: The dashboard's rendering code
       responses:
         "200":
-          description: How what the node says becomes a picture.
+          description: A script.
           content: {text/javascript: {schema: {type: string}}}
         "400": {$ref: "#/components/responses/BadRequest"}
         "405": {$ref: "#/components/responses/OtherMethod"}
@@ -410,10 +410,10 @@ paths:
           enum: [bar.js, copies.js, events.js, frame.css, links.js, node.js, part.js, parts.css, picture.js, table.js]
     get:
       operationId: page_part
-      summary: What the live pages of all systems share
+      summary: Files shared by all dashboards
       responses:
         "200":
-          description: A script, or how it looks.
+          description: A script or stylesheet.
           content:
             text/javascript: {schema: {type: string}}
             text/css: {schema: {type: string}}
@@ -434,17 +434,17 @@ components:
     IfNoneMatch:
       name: If-None-Match
       in: header
-      description: Only if there is no such key. Not together with If-Match.
+      description: Only if the key does not exist. Cannot be combined with If-Match.
       schema: {const: "*"}
     Session:
       name: Raft-Session
       in: header
-      description: The change is one of this session. Only together with Raft-Sequence.
+      description: The session that this write belongs to. Requires Raft-Sequence.
       schema: {type: integer, minimum: 1, maximum: 18446744073709551615}
     Sequence:
       name: Raft-Sequence
       in: header
-      description: The change's number in its session. Only together with Raft-Session.
+      description: The write's sequence number in its session. Requires Raft-Session.
       schema: {type: integer, minimum: 1, maximum: 18446744073709551615}
     Cluster:
       name: Raft-Cluster
@@ -455,16 +455,16 @@ components:
   requestBodies:
     Value:
       required: false
-      description: Any bytes, up to 1 MiB. They are kept as they are.
+      description: Any bytes, up to 1 MiB, stored unchanged.
       content: {application/octet-stream: {schema: {}}}
 
   headers:
     Version:
-      description: Of the key's value. A value of another change never has the same.
+      description: The value's version, which is unique to the write that produced it.
       required: true
       schema: {$ref: "#/components/schemas/Version"}
     Leader:
-      description: The id of the node that leads, as far as the node that answers knows.
+      description: The leader's ID, as far as this node knows.
       schema: {$ref: "#/components/schemas/NodeId"}
     RetryAfter:
       description: Seconds.
@@ -473,68 +473,68 @@ components:
 
   responses:
     Stored:
-      description: It is stored, on a majority of the disks.
+      description: The write is durable on a majority.
       headers:
         ETag: {$ref: "#/components/headers/Version"}
         Raft-Leader: {$ref: "#/components/headers/Leader"}
     BadRequest:
-      description: Something in the request cannot be; detail says what. Nothing was changed.
+      description: The request is invalid; detail explains why. Nothing was changed.
       content: {application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}}
     NotFound:
       description: There is no such key or member.
       content: {application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}}
     OtherMethod:
-      description: This path has no such method.
+      description: This path does not support the method.
       headers:
-        Allow: {required: true, schema: {type: string}, description: Those that it has.}
+        Allow: {required: true, schema: {type: string}, description: The supported methods.}
       content: {application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}}
     Old:
       description: |
-        The session has gone on to a later change. This request changed nothing; if the change was
-        sent before, what came of it is not known any more.
+        The session has already used a higher sequence number. This request changed nothing, but the
+        outcome of earlier attempts is unknown.
       content: {application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}}
     Expired:
       description: |
-        The session was closed, or never opened. This request changed nothing; if the change was sent
-        before, what came of it is not known any more.
+        The session has expired or was never opened. This request changed nothing, but the outcome
+        of earlier attempts is unknown.
       content: {application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}}
     Conflict:
-      description: The key does not have the version that was expected. Nothing was changed.
+      description: The key does not have the expected version. Nothing was changed.
       headers:
         ETag:
-          description: The version that it has. Without it, there is no such key.
+          description: The current version. Absent if the key does not exist.
           schema: {$ref: "#/components/schemas/Version"}
       content: {application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}}
     TooLarge:
-      description: A value is larger than 1 MiB, or all keys and values than 64 MiB. Nothing was changed.
+      description: The value would exceed 1 MiB, or the store 64 MiB. Nothing was changed.
       content: {application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}}
     TooMany:
-      description: Too many requests wait. Nothing was changed; the same may be taken later.
+      description: Too many requests are pending. Nothing was changed; retry later.
       headers: {Retry-After: {$ref: "#/components/headers/RetryAfter"}}
       content: {application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}}
     MembersChange:
-      description: Another change of the members is under way, or the leader is new. Nothing was changed.
+      description: Another membership change is in progress, or the leader is new. Nothing was changed.
       content: {application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}}
     Later:
-      description: There is no leader, or it has changed meanwhile. Nothing was changed; the same may be taken later.
+      description: There is no leader, or it was replaced. Nothing was changed; retry later.
       headers: {Retry-After: {$ref: "#/components/headers/RetryAfter"}}
       content: {application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}}
     Unknown:
-      description: No answer came in time. The change may have been made, may still be made, or not.
+      description: The request timed out. It may have taken effect, and still can.
       content: {application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}}
     NoRoom:
-      description: The leader's disk is full. Nothing was changed; questions are still answered.
+      description: The leader's disk is full. Nothing was changed; reads still work.
       content: {application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}}
 
   schemas:
     Key:
-      description: 1 to 512 bytes of UTF-8, but not "." and ".." alone, for in a path they mean something else.
+      description: 1 to 512 bytes of UTF-8, except "." and "..", which are special in a path.
       type: string
       minLength: 1
       maxLength: 512
       pattern: "^(?!\\.{1,2}$)[^\\u0000]+$"
     Version:
-      description: As a text in quotes.
+      description: A number in double quotes.
       type: string
       pattern: "^\"[1-9][0-9]{0,18}\"$"
     NodeId:
@@ -542,7 +542,7 @@ components:
       minimum: 1
       maximum: 4294967295
     Address:
-      description: HOST:PORT of its port for other nodes.
+      description: The HOST:PORT on which the node accepts peer connections.
       type: string
       maxLength: 255
       pattern: "^[A-Za-z0-9._:\\[\\]-]+:([1-9][0-9]{0,3}|[1-5][0-9]{4}|6[0-4][0-9]{3}|65[0-4][0-9]{2}|655[0-2][0-9]|6553[0-5])$"
@@ -578,7 +578,7 @@ components:
         cluster:
           type: string
           pattern: "^[0-9]+$"
-          description: The number that it got at its founding; missing until this node has heard of that.
+          description: The ID assigned at bootstrap. Absent until this node has received it.
         members:
           type: array
           items:
@@ -588,7 +588,7 @@ components:
             properties:
               id: {$ref: "#/components/schemas/NodeId"}
               role:
-                description: A learner has the log and no say; who leaves has a say until all agree on the others.
+                description: A learner replicates the log but does not vote. A leaving node votes until joint consensus ends.
                 enum: [voter, learner, leaving]
               address: {type: string}
 
@@ -600,9 +600,9 @@ components:
         type: {const: about:blank}
         title: {type: string}
         status: {type: integer, minimum: 400, maximum: 599}
-        detail: {type: string, description: A sentence for a person.}
+        detail: {type: string, description: A human-readable explanation.}
         reason:
-          description: Missing where the request did not get as far as the cluster.
+          description: Absent if the HTTP layer rejected the request.
           enum: [bad_request, no_such_key, conflict, too_large, unknown, no_leader, not_carried_out,
                  too_busy, invalid, no_room, session_expired, sequence_is_old, members_change,
                  transfer_failed, not_caught_up, bootstrapping, not_a_member, no_quorum, rolled_back,

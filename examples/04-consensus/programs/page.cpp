@@ -66,10 +66,10 @@ std::string nodes_json(const ToldRaft& core) {
 
 std::string words_of(const Payload& payload) {
   return std::visit(core::Overloaded{
-                        [](const Nothing&) { return std::string("a new leader begins"); },
+                        [](const Nothing&) { return std::string("no-op"); },
                         [](const Change& change) { return words_of(change.operation); },
-                        [](const OpenSession&) { return std::string("a client's session"); },
-                        [](const Members&) { return std::string("who belongs to the cluster"); },
+                        [](const OpenSession&) { return std::string("new session"); },
+                        [](const Members&) { return std::string("membership"); },
                     },
                     payload);
 }

@@ -32,16 +32,10 @@ std::vector<core::NodeId> ids_of(const std::vector<core::Peer>& peers) {
 }
 
 std::string line_of_members(Index index, const Members& members) {
-  std::string line = "members from entry " + std::to_string(index) +
-                     " on: " + names(ids_of(members.voters)) +
-                     (members.voters.size() == 1 ? " votes" : " vote");
-  if (!members.learners.empty()) {
-    line += "; " + names(ids_of(members.learners)) +
-            (members.learners.size() == 1 ? " learns" : " learn");
-  }
-  if (!members.outgoing.empty()) {
-    line += "; until all agree on it, " + names(ids_of(members.outgoing)) + " must agree, too";
-  }
+  std::string line = "configuration in entry " + std::to_string(index) +
+                     "; voters: " + names(ids_of(members.voters));
+  if (!members.learners.empty()) line += "; learners: " + names(ids_of(members.learners));
+  if (!members.outgoing.empty()) line += "; joint with: " + names(ids_of(members.outgoing));
   return line;
 }
 
@@ -92,7 +86,7 @@ void ToldRaft::step(const core::Now& now, const Input& input, Ready& ready) noex
   report_trouble(before, input);
   tell_of_messages(input, ready, first_message);
   if (std::holds_alternative<core::Start<Protocol>>(input)) {
-    add("starts; its log goes up to entry " + std::to_string(log().last_index()));
+    add("starts; its log ends at entry " + std::to_string(log().last_index()));
     report_unknown_peers();
   }
   turn_pages();
@@ -119,24 +113,24 @@ void ToldRaft::remember(const core::Recovered<Protocol>& recovered) {
 std::string ToldRaft::other_founders(const std::optional<Founders>& theirs) const {
   const std::optional<Founders> own = founders();
   if (!theirs || !own || own->empty() || theirs == own) return {};
-  return "it was started with other --peers: " + names(*theirs);
+  return "it was started with different --peers: " + names(*theirs);
 }
 
 void ToldRaft::judge(core::NodeId from, const RequestVote& request) {
   std::string& why = why_no_vote_[from];
   const bool has_voted = request.term == current_term() && voted_for() != core::NodeId{};
   if (request.term < current_term()) {
-    why = "that node is behind, in term " + std::to_string(request.term.value);
+    why = "its request is from term " + std::to_string(request.term.value);
   } else if (has_voted && voted_for() != from) {
-    why = "the vote of this term has gone to " + name(voted_for());
+    why = "already voted for " + name(voted_for());
   } else if (!log().is_covered_by(request.last_log_index, request.last_log_term)) {
-    why = "its log lacks entries that this one has";
+    why = "its log is less up-to-date";
   } else if (is_rolled_back()) {
-    why = "its log lacks entries that this node has lost";
+    why = "its log is less up-to-date than the one this node lost";
   } else if (const std::string others = other_founders(request.founders); !others.empty()) {
     why = others;
   } else {
-    why = "a leader is heard";
+    why = "a leader may still be active";
   }
 }
 
@@ -145,15 +139,15 @@ void ToldRaft::judge(core::NodeId from, const RequestPreVote& request) {
   if (is_founded() && !is_member(members(), from)) {
     why = "it is not a member";
   } else if (request.term <= current_term()) {
-    why = "that term is not ahead of this one";
+    why = "its term would not be higher";
   } else if (!log().is_covered_by(request.last_log_index, request.last_log_term)) {
-    why = "its log lacks entries that this one has";
+    why = "its log is less up-to-date";
   } else if (is_rolled_back()) {
-    why = "its log lacks entries that this node has lost";
+    why = "its log is less up-to-date than the one this node lost";
   } else if (const std::string others = other_founders(request.founders); !others.empty()) {
     why = others;
   } else {
-    why = leader() == core::NodeId{} ? "a leader is heard" : name(leader()) + " leads";
+    why = leader() == core::NodeId{} ? "a leader may still be active" : name(leader()) + " leads";
   }
 }
 
@@ -172,9 +166,9 @@ void ToldRaft::tell_of_write(const core::Write<Protocol>& write, const Input& in
     }
   } else if (write.kind == core::WriteKind::commit) {
     const bool is_others = received<InstallSnapshot>(input) != nullptr;
-    const std::string whose = is_others ? "takes over a snapshot of " + name(sender_of(input))
-                                        : std::string("keeps a snapshot");
-    Story::add(in_term(current_term()) + whose + " in place of the log up to entry " +
+    const std::string whose = is_others ? "installs a snapshot from " + name(sender_of(input))
+                                        : std::string("saves a snapshot");
+    Story::add(in_term(current_term()) + whose + " covering the log up to entry " +
                    std::to_string(snapshot_index_),
                core::Lane::bulk);
   }
@@ -182,8 +176,8 @@ void ToldRaft::tell_of_write(const core::Write<Protocol>& write, const Input& in
 
 void ToldRaft::tell_of_log(const LogFrom& part) {
   if (members_index_ >= part.first) {
-    add("the members of entry " + std::to_string(members_index_) +
-        " are taken back: another leader's entry is in its place");
+    add("the configuration in entry " + std::to_string(members_index_) +
+        " was overwritten by another leader");
     members_index_ = 0;
   }
   for (std::size_t i = 0; i < part.entries.size(); ++i) {
@@ -191,7 +185,8 @@ void ToldRaft::tell_of_log(const LogFrom& part) {
     if (members == nullptr) continue;
     members_index_ = part.first + i;
     const bool founds = members_index_ == 1 && members->cluster;
-    add((founds ? "the cluster is founded; " : "") + line_of_members(members_index_, *members));
+    add((founds ? "the cluster is bootstrapped; " : "") +
+        line_of_members(members_index_, *members));
   }
 }
 
@@ -201,8 +196,8 @@ void ToldRaft::tell_of_state(const Before& before, const Input& input) {
   const bool was_leader = before.role == Role::leader;
   if (was_leader && role() != Role::leader) add(end_of_leadership(before, input));
   if (before.role == Role::candidate && role() == Role::follower) {
-    add(current_term() == before.term ? "is a candidate no more: another has won"
-                                      : "is a candidate no more: a later term has begun");
+    add(current_term() == before.term ? "returns to follower: another candidate won"
+                                      : "returns to follower: a later term has begun");
   }
   if (role() == Role::leader && !was_leader) add("leads the cluster");
   const bool is_new = leader() != before.leader || current_term() != before.term;
@@ -211,17 +206,17 @@ void ToldRaft::tell_of_state(const Before& before, const Input& input) {
 
 std::string ToldRaft::end_of_leadership(const Before& before, const Input& input) const {
   if (current_term() == before.term) {
-    return is_voter(members(), self()) ? "leads no more: no majority answers it"
-                                       : "leads no more: it is no member any more";
+    return is_voter(members(), self()) ? "steps down: cannot reach a majority"
+                                       : "steps down: no longer a voter";
   }
   const core::NodeId from = sender_of(input);
-  return "leads no more: term " + std::to_string(current_term().value) + " has begun" +
-         (from == core::NodeId{} ? std::string() : ", says " + name(from));
+  return "steps down: learned of term " + std::to_string(current_term().value) +
+         (from == core::NodeId{} ? std::string() : " from " + name(from));
 }
 
 void ToldRaft::tell_of_messages(const Input& input, const Ready& ready, std::size_t first) {
   if (received<TimeoutNow>(input) != nullptr && role() == Role::candidate) {
-    add("is to stand for election at once: " + name(sender_of(input)) + " leaves it the lead");
+    add("starts an election at the request of " + name(sender_of(input)));
   }
   tell_of_elections(ready, first, std::holds_alternative<core::Timeout>(input));
   for (std::size_t i = first; i < ready.messages.size(); ++i) tell_of_message(ready.messages[i]);
@@ -272,9 +267,9 @@ std::string ToldRaft::waits_for() const {
   for (const core::Peer& peer : told_of()) {
     if (peer.id != self() && !heard_.contains(peer.id)) silent.push_back(peer.id);
   }
-  return silent.empty() ? ""
-                        : "waits for " + names(silent) +
-                              ": a cluster is founded when all in --peers have been heard";
+  return silent.empty()
+             ? ""
+             : "waits for " + names(silent) + ": bootstrapping needs every node in --peers";
 }
 
 void ToldRaft::tell_of_elections(const Ready& ready, std::size_t first, bool in_time_out) {
@@ -285,7 +280,7 @@ void ToldRaft::tell_of_elections(const Ready& ready, std::size_t first, bool in_
     heard_.clear();
   }
   if (const auto asked = receivers<RequestPreVote>(ready, first); !asked.empty()) {
-    add(std::string(in_time_out ? "hears no leader: " : "") + "asks " + names(asked) +
+    add(std::string(in_time_out ? "election timeout: " : "") + "asks " + names(asked) +
         " whether they would vote for it");
   }
   if (const auto asked = receivers<RequestVote>(ready, first); !asked.empty()) {
@@ -298,7 +293,7 @@ void ToldRaft::tell_of_message(const core::Send<Protocol>& sent) {
   std::visit(core::Overloaded{
                  [&](const Voted& voted) {
                    add(voted.granted ? "votes for " + to
-                                     : "gives " + to + " no vote: " + why_no_vote_[sent.to]);
+                                     : "denies its vote to " + to + ": " + why_no_vote_[sent.to]);
                  },
                  [&](const PreVoted& voted) {
                    if (!voted.granted) return report_denied_pre_vote(sent.to);
@@ -310,7 +305,7 @@ void ToldRaft::tell_of_message(const core::Send<Protocol>& sent) {
                        std::to_string(part.last_included_index));
                  },
                  [&](const TimeoutNow&) {
-                   if (role() == Role::leader) add("leaves the lead to " + to);
+                   if (role() == Role::leader) add("hands the leadership to " + to);
                  },
                  [&](const RolledBack& lost) {
                    add("warning: " + to + " has lost entries that it acknowledged, up to entry " +

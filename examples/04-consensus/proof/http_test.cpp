@@ -252,11 +252,11 @@ TEST_F(RaftHttp, ShowsTheEndOfItsLogAndWhomItHears) {
   const AppendEntries sent{Term{7}, 0, {}, {{Term{7}, Nothing{}}, change}, 0, 1};
   core_.step(now_, core::Receive<Protocol>{{2}, sent}, ready_);
   const std::string log = body(ask("GET", "/log").error());
-  EXPECT_TRUE(log.starts_with(R"({"entries":[{"index":1,"term":7,"change":"a new leader begins"},)"
+  EXPECT_TRUE(log.starts_with(R"({"entries":[{"index":1,"term":7,"change":"no-op"},)"
                               R"({"index":2,"term":7,"change":"a = <1 B>"}],)"
                               R"("nodes":[{"id":2,"heard":true},{"id":3,"heard":false}],)"))
       << log;
-  EXPECT_TRUE(log.contains("term 0  starts; its log goes up to entry 0")) << log;
+  EXPECT_TRUE(log.contains("term 0  starts; its log ends at entry 0")) << log;
 }
 
 TEST_F(RaftHttp, ServesItsPage) {

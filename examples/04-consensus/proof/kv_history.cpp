@@ -44,7 +44,8 @@ std::optional<std::string> History::see_values(Values& values) const {
     const auto see = [&](Version version, const check::Value& value) {
       const bool agrees = values.insert({{call.key, version}, value}).first->second == value;
       if (agrees || wrong) return;
-      wrong = "two values of " + call.key + " have the version " + std::to_string(version);
+      wrong = "clients saw two different values of " + call.key + " with version " +
+              std::to_string(version);
     };
     see(0, {});
     if (!call.answer) continue;
@@ -162,7 +163,7 @@ std::optional<std::string> History::what_is_wrong() const {
   if (auto wrong = two_values()) return wrong;
   std::vector<Deed> all = deeds();
   if (!narrow(all))
-    return "the versions that clients were told go against the times of their calls";
+    return "the versions that clients saw contradict the real-time order of their requests";
   check::History<check::KeyValue> happened;
   for (Deed& deed : all) {
     // A client goes on after a call of which nobody knows: so each call is a process of its own.
@@ -173,9 +174,9 @@ std::optional<std::string> History::what_is_wrong() const {
   const check::Result result = check::check_linearizable<check::KeyValue>(happened);
   if (result.verdict == check::Verdict::linearizable) return {};
   if (result.verdict == check::Verdict::undecided) {
-    return "whether what clients saw of " + result.key + " can be is undecided";
+    return "the linearizability check of " + result.key + " reached its search limit";
   }
-  return "no order of what clients did to " + result.key + " explains what they saw";
+  return "no sequential order of the operations on " + result.key + " explains their results";
 }
 
 void History::add_to(core::Digest& digest) const {

@@ -88,7 +88,7 @@ TEST(RaftScenarios, Figure7AnyFollowersLogBecomesTheLeaders) {
 
   stage.chapter("The logs of the figure; all nodes have been in term 7.");
   stage.show_logs();
-  stage.chapter("L comes to power, in term 8.");
+  stage.chapter("L is elected in term 8.");
   stage.time_out(leader);
   stage.hear(followers, {leader});
   stage.hear({leader}, followers);
@@ -100,7 +100,7 @@ TEST(RaftScenarios, Figure7AnyFollowersLogBecomesTheLeaders) {
     stage.meet(leader, id);
     ASSERT_EQ(stage.terms(id), last);
   }
-  stage.chapter("What has become of the logs");
+  stage.chapter("The resulting logs");
   stage.heartbeat(leader);
   stage.hear_all();
   stage.show_logs();
@@ -115,7 +115,7 @@ TEST(RaftScenarios, Figure7AnyFollowersLogBecomesTheLeaders) {
 
 /// (a) to (c).
 void play_figure_8(Stage& stage) {
-  stage.chapter("(a) S1 leads in term 2, and has its entry 2 on S2.");
+  stage.chapter("(a) S1 leads in term 2, and replicates entry 2 to S2.");
   stage.time_out(1);
   stage.hear({2, 3, 4, 5}, {1});
   stage.hear({1}, {2, 3, 4, 5});
@@ -134,7 +134,7 @@ void play_figure_8(Stage& stage) {
   stage.show_logs();
   EXPECT_EQ(stage.terms(5), (Terms{1, 3}));
 
-  stage.chapter("(c) S5 crashes. S1 starts again, is elected in term 4, and goes on.");
+  stage.chapter("(c) S5 crashes. S1 restarts, is elected in term 4, and resumes replication.");
   stage.crash(5);
   stage.start(1);
   for (int election = 1; election <= 2; ++election) {
@@ -230,7 +230,7 @@ TEST(RaftScenarios, ASplitVoteIsResolvedByTheNextTimeOut) {
   Cluster cluster(5, as_in_the_paper());
   Story story(servers(5));
   Stage stage(story, std::move(cluster), 5);
-  stage.chapter("S5 is down. S1 and S2 stand at the same time.");
+  stage.chapter("S5 is down. S1 and S2 start elections at the same time.");
   stage.crash(5);
   stage.time_out(1);
   stage.time_out(2);
@@ -248,8 +248,7 @@ TEST(RaftScenarios, ASplitVoteIsResolvedByTheNextTimeOut) {
   }
 
   const std::uint32_t first = stage.first_to_time_out();
-  stage.chapter("Each time-out is as long as chance has it: that of " + story.name(first) +
-                " is the first to come.");
+  stage.chapter("Timeouts are randomized, and " + story.name(first) + " times out first.");
   stage.time_out(first);
   stage.hear_all();
   stage.show_votes({first});
@@ -346,7 +345,7 @@ void complete_the_change(Stage stage) {
 
 void drop_the_change(Stage stage) {
   stage.chapter(
-      "Instead: it reaches S4 alone, a new member. The old ones do not know of it, and drop it.");
+      "Instead: it reaches only S4, a new member. The old members never see it, so it is dropped.");
   stage.cut({2, 3, 5});
   stage.heartbeat(1);
   stage.hear_all();
@@ -367,7 +366,7 @@ void drop_the_change(Stage stage) {
     EXPECT_EQ(voters(stage.node(id)), 3U);
   }
   EXPECT_EQ(stage.terms(4), (Terms{1, 1}));  // nobody tells it: it is no member
-  stage.chapter("Asked again, the new leader makes the change.");
+  stage.chapter("When the client retries, the new leader makes the change.");
   const std::uint64_t again = stage.ask(3, "to add S4 and S5", two_more());
   stage.hear_all();
   stage.heartbeat(3);
@@ -407,7 +406,7 @@ TEST(RaftScenarios, ASlowFollowerGetsASnapshotAndThenEntries) {
   Cluster cluster(3, config);
   Story story(servers(3));
   Stage stage(story, std::move(cluster), 3);
-  stage.chapter("S3 is cut off while the others go on, and compact their logs.");
+  stage.chapter("S3 is isolated while the others keep writing and compact their logs.");
   stage.time_out(1);
   stage.hear_all();
   stage.cut({3});
@@ -419,7 +418,7 @@ TEST(RaftScenarios, ASlowFollowerGetsASnapshotAndThenEntries) {
   const Index base = stage.node(1).log().base_index();
   EXPECT_GT(base, stage.node(3).log().last_index());  // what S3 needs next is gone
 
-  stage.chapter("S3 is back, and is sent a snapshot, piece by piece.");
+  stage.chapter("S3 returns and receives a snapshot in chunks.");
   stage.mend({3});
   stage.heartbeat(1);
   stage.hear({3}, {1});
@@ -427,13 +426,13 @@ TEST(RaftScenarios, ASlowFollowerGetsASnapshotAndThenEntries) {
   ASSERT_EQ(stage.cluster().under_way<InstallSnapshot>(3).size(), 1U);
   EXPECT_FALSE(stage.cluster().under_way<InstallSnapshot>(3)[0].done);
   stage.hear({3}, {1});
-  stage.chapter("Meanwhile the others go on.");
+  stage.chapter("Meanwhile the others keep committing.");
   stage.put(1, "e", "1");
   stage.hear({2}, {1});
   stage.hear({1}, {2});
   EXPECT_EQ(stage.node(1).commit_index(), 6U);
   EXPECT_EQ(stage.node(3).commit_index(), 0U);
-  stage.chapter("The other pieces, and what came after the snapshot.");
+  stage.chapter("The remaining chunks, and the entries after the snapshot.");
   stage.hear_all();
   stage.heartbeat(1);
   stage.hear_all();

@@ -89,7 +89,7 @@ class Actor : public ToldRaft {
   void judge(const InstallSnapshot& piece) {
     notes_.push_back("receives " +
                      counted("part", "parts", piece.offset + 1, piece.offset + piece.parts.size()) +
-                     " of the snapshot" + (piece.done ? ": it is whole" : ""));
+                     " of the snapshot" + (piece.done ? ", which is now complete" : ""));
   }
 
   void judge(core::NodeId from, const Appended& appended) {
@@ -103,18 +103,18 @@ class Actor : public ToldRaft {
   void judge(core::NodeId from, const AppendEntries& request) {
     const Index prev = request.prev_log_index;
     if (request.term < current_term()) {
-      notes_.push_back("turns " + name_of(from) + " away: the term is over");
+      notes_.push_back("rejects " + name_of(from) + ": its term is outdated");
     } else if (!log().has(prev, request.prev_log_term)) {
       refused_ = true;
       const std::string there = std::to_string(prev);
       notes_.push_back(prev > log().last_index()
-                           ? "refuses: it has no entry " + there
-                           : "refuses: its entry " + there + " has term " +
-                                 std::to_string(log().term_at(prev).value) + ", and not " +
+                           ? "rejects: it has no entry " + there
+                           : "rejects: its entry " + there + " has term " +
+                                 std::to_string(log().term_at(prev).value) + ", not " +
                                  std::to_string(request.prev_log_term.value));
     } else if (std::exchange(refused_, false)) {
-      notes_.push_back(prev == 0 ? "is to take the log of " + name_of(from) + " from the beginning"
-                                 : "agrees with " + name_of(from) + " up to " + place(prev));
+      notes_.push_back(prev == 0 ? "accepts the log of " + name_of(from) + " from the beginning"
+                                 : "matches " + name_of(from) + " up to " + place(prev));
     }
   }
 
@@ -124,8 +124,7 @@ class Actor : public ToldRaft {
     for (const auto& sent : ready.messages) {
       const auto* probe = std::get_if<AppendEntries>(&sent.message);
       if (probe == nullptr || sent.to != receive.from) continue;
-      notes_.push_back("goes back to " + place(probe->prev_log_index) + " with " +
-                       name_of(sent.to));
+      notes_.push_back("backs up to " + place(probe->prev_log_index) + " with " + name_of(sent.to));
     }
   }
 
@@ -260,7 +259,7 @@ class Stage {
   // ---- What happens -----------------------------------------------------------------------------
 
   void time_out(std::uint32_t id) {
-    story_->act(story_->name(id) + "'s time-out comes.");
+    story_->act(story_->name(id) + " times out.");
     cluster_.time_out(id);
   }
   void heartbeat(std::uint32_t id) {
@@ -269,8 +268,7 @@ class Stage {
   }
   /// What is under way between them arrives, and not what comes of it.
   void hear(const Ids& to, const Ids& from) {
-    story_->act("What " + story_->names(from) + (from.size() == 1 ? " says" : " say") +
-                " reaches " + story_->names(to) + ".");
+    story_->act("Messages from " + story_->names(from) + " reach " + story_->names(to) + ".");
     for (const std::uint32_t one : from) {
       for (const std::uint32_t other : to) cluster_.deliver(one, other);
     }
@@ -284,11 +282,11 @@ class Stage {
     }
   }
   void hear_all() {
-    story_->act("All that is said arrives.");
+    story_->act("All messages are delivered.");
     cluster_.deliver();
   }
   void lose() {
-    story_->act("What is still under way is lost.");
+    story_->act("The messages in flight are lost.");
     cluster_.lose();
   }
   void crash(std::uint32_t id) {
@@ -297,20 +295,20 @@ class Stage {
     cluster_.crash(id);
   }
   void start(std::uint32_t id) {
-    story_->act(story_->name(id) + " starts again.");
+    story_->act(story_->name(id) + " restarts.");
     left_.erase(id);
     cluster_.start(id);
   }
   void cut(const Ids& ids) {
-    story_->act(story_->names(ids) + (ids.size() == 1 ? " is" : " are") + " cut off.");
+    story_->act(story_->names(ids) + (ids.size() == 1 ? " is" : " are") + " isolated.");
     for (const std::uint32_t id : ids) cluster_.cut(id);
   }
   void mend(const Ids& ids) {
-    story_->act(story_->names(ids) + (ids.size() == 1 ? " is" : " are") + " connected again.");
+    story_->act(story_->names(ids) + (ids.size() == 1 ? " is" : " are") + " reconnected.");
     for (const std::uint32_t id : ids) cluster_.mend(id);
   }
   void run_until_due(std::uint32_t id) {
-    story_->act("Time goes on until " + story_->name(id) + "'s time-out is due.");
+    story_->act("Time passes until " + story_->name(id) + "'s timeout is due.");
     cluster_.run_until_due(id);
   }
   std::uint32_t first_to_time_out() const { return cluster_.first_to_time_out(); }
@@ -387,7 +385,7 @@ class Stage {
   void show_votes(const Ids& candidates) {
     story_->act("The votes:");
     for (const std::uint32_t id : candidates) {
-      story_->follow(story_->padded(id) + "  has those of " + story_->names(voters_of(id)) +
+      story_->follow(story_->padded(id) + "  has votes from " + story_->names(voters_of(id)) +
                      ", and " + (node(id).role() == Role::leader ? "leads" : "does not lead"));
     }
   }

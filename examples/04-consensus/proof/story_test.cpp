@@ -18,7 +18,7 @@ class ToldNode : public testing::Test {
   ToldNode() {
     ToldRaft::tell([this](const std::string& line) { lines_.push_back(line); });
     step(core::Start<Protocol>{{}, 1});
-    EXPECT_EQ(told(), Lines{"term 0  starts; its log goes up to entry 0"});
+    EXPECT_EQ(told(), Lines{"term 0  starts; its log ends at entry 0"});
   }
   void TearDown() override { ToldRaft::tell({}); }
 
@@ -71,8 +71,9 @@ class ToldNode : public testing::Test {
 
 TEST_F(ToldNode, TellsHowItCameToLead) {
   time_out();
-  EXPECT_EQ(told(), Lines{"term 0  hears no leader: asks node 2 and node 3 whether they would vote "
-                          "for it"});
+  EXPECT_EQ(
+      told(),
+      Lines{"term 0  election timeout: asks node 2 and node 3 whether they would vote for it"});
   hear(2, PreVoted{Term{0}, Term{1}, true});
   EXPECT_EQ(told(), Lines{});  // a crash could still undo it
   persist();
@@ -87,15 +88,15 @@ TEST_F(ToldNode, TellsOfALaterTermThatEndsItsLead) {
   told();
   hear(3, AppendEntries{Term{4}, 0, {}, {}, 0, 1});
   persist();
-  EXPECT_EQ(told(), (Lines{"term 4  leads no more: term 4 has begun, says node 3",
-                           "term 4  follows node 3"}));
+  EXPECT_EQ(told(),
+            (Lines{"term 4  steps down: learned of term 4 from node 3", "term 4  follows node 3"}));
 }
 
 TEST_F(ToldNode, TellsWhenNoMajorityAnswersItsLead) {
   lead();
   told();
   while (core_.role() == Role::leader) time_out();
-  EXPECT_EQ(told(), Lines{"term 1  leads no more: no majority answers it"});
+  EXPECT_EQ(told(), Lines{"term 1  steps down: cannot reach a majority"});
 }
 
 TEST_F(ToldNode, TellsWhenItIsNoMemberAnyMore) {
@@ -106,7 +107,7 @@ TEST_F(ToldNode, TellsWhenItIsNoMemberAnyMore) {
   persist();
   told();
   for (const std::uint32_t id : {2U, 3U}) hear(id, Appended{Term{1}, 2, 0});
-  EXPECT_EQ(told(), Lines{"term 1  leads no more: it is no member any more"});
+  EXPECT_EQ(told(), Lines{"term 1  steps down: no longer a voter"});
 }
 
 TEST_F(ToldNode, TellsHowACandidateGivesUp) {
@@ -116,8 +117,8 @@ TEST_F(ToldNode, TellsHowACandidateGivesUp) {
   told();
   hear(2, AppendEntries{Term{1}, 0, {}, {}, 0, 1});
   persist();
-  EXPECT_EQ(told(),
-            (Lines{"term 1  is a candidate no more: another has won", "term 1  follows node 2"}));
+  EXPECT_EQ(told(), (Lines{"term 1  returns to follower: another candidate won",
+                           "term 1  follows node 2"}));
 }
 
 TEST_F(ToldNode, SaysNothingOfHeartbeatsAndRequests) {
@@ -144,16 +145,15 @@ TEST_F(ToldNode, TellsWhyItGivesNoVote) {
   persist();
   told();
   hear(3, RequestVote{Term{3}, 0, {}, false});
-  EXPECT_EQ(told(),
-            Lines{"term 3  gives node 3 no vote: the vote of this term has gone to node 2"});
+  EXPECT_EQ(told(), Lines{"term 3  denies its vote to node 3: already voted for node 2"});
   hear(3, RequestVote{Term{2}, 0, {}, false});
-  EXPECT_EQ(told(), Lines{"term 3  gives node 3 no vote: that node is behind, in term 2"});
+  EXPECT_EQ(told(), Lines{"term 3  denies its vote to node 3: its request is from term 2"});
   hear(2, AppendEntries{Term{3}, 0, {}, {{Term{3}, Nothing{}}}, 0, 1});
   persist();
   EXPECT_EQ(told(), Lines{"term 3  follows node 2"});
   hear(3, RequestVote{Term{4}, 0, {}, true});  // else it would not be heard beside a leader
   persist();
-  EXPECT_EQ(told(), Lines{"term 4  gives node 3 no vote: its log lacks entries that this one has"});
+  EXPECT_EQ(told(), Lines{"term 4  denies its vote to node 3: its log is less up-to-date"});
 }
 
 TEST_F(ToldNode, TellsWhetherItWouldVote) {
@@ -163,12 +163,11 @@ TEST_F(ToldNode, TellsWhetherItWouldVote) {
   persist();
   told();
   hear(3, RequestPreVote{Term{3}, 1, Term{3}});
-  EXPECT_EQ(told(), Lines{"term 3  would not vote for node 3: that term is not ahead of this one"});
+  EXPECT_EQ(told(), Lines{"term 3  would not vote for node 3: its term would not be higher"});
   hear(3, RequestPreVote{Term{4}, 1, Term{3}});
   EXPECT_EQ(told(), Lines{"term 3  would not vote for node 3: node 2 leads"});
   hear(3, RequestPreVote{Term{4}, 0, {}});
-  EXPECT_EQ(told(),
-            Lines{"term 3  would not vote for node 3: its log lacks entries that this one has"});
+  EXPECT_EQ(told(), Lines{"term 3  would not vote for node 3: its log is less up-to-date"});
 }
 
 TEST_F(ToldNode, TellsWhoBelongsToTheClusterAndWhenThatIsTakenBack) {
@@ -177,14 +176,12 @@ TEST_F(ToldNode, TellsWhoBelongsToTheClusterAndWhenThatIsTakenBack) {
   hear(2, AppendEntries{Term{1}, 0, {}, {{Term{1}, Nothing{}}, {Term{1}, members}}, 0, 1});
   EXPECT_EQ(told(), Lines{});
   persist();
-  EXPECT_EQ(told(), (Lines{"term 1  members from entry 2 on: node 1, node 2 and node 4 vote; node "
-                           "5 learns; until all agree on it, node 1, node 2 and node 3 must agree, "
-                           "too",
+  EXPECT_EQ(told(), (Lines{"term 1  configuration in entry 2; voters: node 1, node 2 and node 4; "
+                           "learners: node 5; joint with: node 1, node 2 and node 3",
                            "term 1  follows node 2"}));
   hear(3, AppendEntries{Term{2}, 1, Term{1}, {{Term{2}, Nothing{}}}, 0, 1});
   persist();
-  EXPECT_EQ(told(), (Lines{"term 2  the members of entry 2 are taken back: another leader's entry "
-                           "is in its place",
+  EXPECT_EQ(told(), (Lines{"term 2  the configuration in entry 2 was overwritten by another leader",
                            "term 2  follows node 3"}));
 }
 
@@ -197,7 +194,7 @@ TEST_F(ToldNode, StepsAsTheCoreDoesAfterARestart) {
   plain_ = Raft(config(), 6);
   told();
   step(core::Start<Protocol>{recovered, 2});
-  EXPECT_EQ(told(), Lines{"term 1  starts; its log goes up to entry 1"});
+  EXPECT_EQ(told(), Lines{"term 1  starts; its log ends at entry 1"});
 }
 
 }  // namespace

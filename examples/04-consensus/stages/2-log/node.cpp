@@ -107,7 +107,7 @@ void Node::see_term(Term term) {
 void Node::on_request_vote(core::NodeId from, const RequestVote& request) {
   see_term(request.term);
   const bool is_free = voted_for_ == core::NodeId{} || voted_for_ == from;
-  const bool granted = request.term == current_term_ && is_free && has_all_of_mine(request);
+  const bool granted = request.term == current_term_ && is_free && is_log_up_to_date(request);
   if (granted) {
     voted_for_ = from;
     wait_for_a_leader();
@@ -116,8 +116,8 @@ void Node::on_request_vote(core::NodeId from, const RequestVote& request) {
 }
 
 // ANCHOR: complete
-/// Then it has all that is committed: a majority has that, and a majority must say yes here.
-bool Node::has_all_of_mine(const RequestVote& candidate) const {
+/// The election restriction (section 5.4.1): the later last term wins, then the longer log.
+bool Node::is_log_up_to_date(const RequestVote& candidate) const {
   const Term last_term = log_.back().term;
   if (candidate.last_log_term != last_term) return candidate.last_log_term > last_term;
   return candidate.last_log_index >= last_index();

@@ -127,7 +127,7 @@ void Node::see_term(Term term) {
 void Node::on_request_vote(core::NodeId from, const RequestVote& request) {
   see_term(request.term);
   const bool is_free = voted_for_ == core::NodeId{} || voted_for_ == from;
-  const bool granted = request.term == current_term_ && is_free && has_all_of_mine(request);
+  const bool granted = request.term == current_term_ && is_free && is_log_up_to_date(request);
   if (granted) {
     voted_for_ = from;
     records_.push_back(TermAndVote{current_term_, voted_for_});
@@ -136,8 +136,8 @@ void Node::on_request_vote(core::NodeId from, const RequestVote& request) {
   send(from, Voted{current_term_, granted});
 }
 
-/// Then it has all that is committed: a majority has that, and a majority must say yes here.
-bool Node::has_all_of_mine(const RequestVote& candidate) const {
+/// The election restriction (section 5.4.1): the later last term wins, then the longer log.
+bool Node::is_log_up_to_date(const RequestVote& candidate) const {
   const Term last_term = log_.back().term;
   if (candidate.last_log_term != last_term) return candidate.last_log_term > last_term;
   return candidate.last_log_index >= last_index();

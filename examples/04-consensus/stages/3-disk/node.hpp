@@ -51,7 +51,7 @@ class Node {
   // Who leads.
   void stand_for_election();
   void on_request_vote(core::NodeId from, const RequestVote& request);
-  bool has_all_of_mine(const RequestVote& candidate) const;
+  bool is_log_up_to_date(const RequestVote& candidate) const;
   void on_voted(core::NodeId from, const Voted& voted);
   void see_term(Term term);
   void wait_for_a_leader();

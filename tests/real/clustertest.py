@@ -1,6 +1,7 @@
 """What the tests of the consensus programs share: a cluster of nodes that are processes."""
 
 import json
+import socket
 from collections import Counter
 
 from realtest import BUILD, RealTest, Server, free_port, wait_for
@@ -83,6 +84,15 @@ class Cluster:
 
     def kill(self, number: int):
         self.running.pop(number).kill()
+
+    def set_links(self, command: str):
+        """Sends each node a command of lib/net/link_faults.hpp, once for each {peer}."""
+        for number in self.running:
+            for peer in set(self.running) - {number}:
+                with socket.socket(socket.AF_UNIX) as control, control.makefile() as replies:
+                    control.connect(str(self.test.folder / f"node-{number}/control"))
+                    control.sendall(f"{command.format(peer=peer)}\n".encode())
+                    self.test.assertEqual(replies.readline(), "ok\n")
 
     def kill_all(self):
         """At the same moment, as when the power of the whole house fails."""

@@ -30,6 +30,24 @@ class Elections(ClusterTest):
         follower = next(node for node in cluster.nodes() if node is not leader)
         follower.wait_for_line(rf"term \d+  follows node {leader.number}")
 
+    def test_a_split_vote_resolves_and_requests_from_lower_terms_are_denied(self):
+        cluster = self.cluster(5, "--no-pre-vote", "--no-check-quorum")
+        leader = cluster.wait_for_leader()
+        cluster.put_until_done(leader, "a", "1")
+        cluster.set_links("delay {peer} 60000")  # each node times out before any request arrives
+        for number in cluster.numbers:
+            if cluster.running[number].cluster()["role"] == "leader":
+                cluster.kill(number)
+        split = max(node.cluster()["term"] for node in cluster.nodes()) + 1
+        for node in cluster.nodes():
+            node.wait_for_line(f"term {split}  is a candidate")
+            node.wait_for_line(f"term {split + 1}  is a candidate")
+        cluster.set_links("heal")  # delivers the delayed requests
+        for node in cluster.nodes():
+            node.wait_for_line(rf"denies its vote to node \d: its request is from term {split}\b")
+            self.assertFalse(node.said(f"term {split}  leads"))
+        self.assertEqual(cluster.wait_for_leader().get("a"), b"1")
+
     def test_a_node_that_is_alone_of_five_leads_nothing_and_says_so(self):
         cluster = self.cluster()
         cluster.wait_for_leader()

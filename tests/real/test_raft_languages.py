@@ -23,8 +23,8 @@ def python(folder=EXAMPLE):
     return shlex.join([sys.executable, "-B", str(folder / "node.py")])
 
 
-def typescript():
-    return shlex.join([str(find_node()), str(EXAMPLE / "node.ts")])
+def typescript(folder=EXAMPLE):
+    return shlex.join([str(find_node()), str(folder / "node.ts")])
 
 
 class InPython(ClusterTest):
@@ -76,6 +76,12 @@ class InPython(ClusterTest):
             cluster.kill(number)
         self.assertEqual(leader.put("key", b"1")[2], "unknown")
         self.assertEqual(leader.get_once("key"), 503)
+
+    def test_the_earlier_stages_run_in_place_and_break_only_the_next_promise(self):
+        for stage, kept, seeds in (("1-election", 2, "8..8"), ("2-log", 4, "0..7")):
+            flags = ("--core", self.core(EXAMPLE / "stages" / stage), "--promises", kept + 1, "--seeds", seeds)
+            _, output = self.run_to_end(NODE.with_name("raft_promises"), "sim", *flags)
+            self.assertIn(f"promises kept: {kept} of {kept + 1}\n", output)
 
     def test_in_a_terminal_it_prints_how_to_start_it(self):
         ends = pty.openpty()

@@ -35,7 +35,8 @@ void FullChecker::on_ready(core::Instant, core::NodeId node, const Ready& ready,
   invariants_.end_turn(node);
   take(invariants_);
   for (const Rules::Violation& violation : rules_.on_output(node, ready)) {
-    broken(std::string(text_of(violation.rule).checker), violation.what);
+    const sim::Finding finding = finding_of(violation.rule, violation.what);
+    broken(finding.checker, finding.what);
   }
   if (const auto& finding = found()) noted_ = {*finding};
 }

@@ -11,8 +11,9 @@ core::NodeId Invariants::Step::sender() const {
 }
 
 void Invariants::report(Rule rule, const Step& step, const std::string& what) {
-  broken(std::string(text_of(rule).checker),
-         label(step.raft.self()) + ", in " + label(step.raft.current_term()) + ", " + what);
+  const sim::Finding finding = finding_of(
+      rule, label(step.raft.self()) + ", in " + label(step.raft.current_term()) + ", " + what);
+  broken(finding.checker, finding.what);
 }
 
 void Invariants::check(const Step& step) {

@@ -177,7 +177,7 @@ void Narrator::on_send(core::NodeId node, core::NodeId to, const Message& messag
   } else if (const auto* voted = std::get_if<Voted>(&message)) {
     const std::string ballot = label(to) + " in " + label(term);
     if (voted->granted) return add(node, "voted for " + ballot);
-    add(node, "refused to vote for " + ballot, "refusal");
+    add(node, "denied its vote to " + ballot, "refusal");
   } else if (const auto* append = std::get_if<AppendEntries>(&message)) {
     on_append(node, *append);
   } else if (const auto* ack = std::get_if<Appended>(&message)) {
@@ -289,11 +289,7 @@ sim::Account Narrator::account(const sim::Finding& finding) const {
   sim::Account account;
   account.events = sentences();
   account.state = table(finding.what);
-  for (const RuleText& rule : rule_texts()) {
-    if (finding.checker != rule.checker && !finding.what.starts_with(rule.name)) continue;
-    account.rule = rule.requirement;
-    account.reading = std::string(rule.page) + ", \"" + std::string(rule.section) + "\"";
-  }
+  sim::cite_rule(rule_texts(), finding, account);
   return account;
 }
 

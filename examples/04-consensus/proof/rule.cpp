@@ -12,133 +12,181 @@ constexpr std::string_view log_page = "src/consensus/05-log-replication.md";
 constexpr std::string_view machine_page = "src/consensus/06-state-machine.md";
 constexpr std::string_view readme_page = "examples/04-consensus/README.md";
 
-constexpr auto all_rule_texts = std::to_array<RuleText>({
-    {"Election Safety", "election-safety", "At most one leader can be elected in a term.",
-     election_page, "Terms"},
-    {"One Vote per Term", "one-vote-a-term",
-     "A node votes for at most one candidate in a term, even if it restarts in between.",
-     election_page, "RequestVote"},
-    {"Majority Vote", "elected-by-a-majority",
-     "A leader needs votes from more than half of the nodes. Each node counts once, and only if it "
-     "granted its vote in this term.",
-     election_page, "Three roles"},
-    {"Term Check", "enters-later-terms",
-     "A node rejects requests from older terms, and becomes a follower when it sees a newer term.",
-     election_page, "Terms"},
-    {"Leader Append-Only", "leader-append-only",
-     "A leader never changes or deletes its entries. It only appends entries of its own term.",
-     log_page, "Log matching"},
-    {"Log Matching", "log-matching",
-     "Two logs that have an entry with the same index and term are identical up to that entry.",
-     log_page, "Log matching"},
-    {"Leader Completeness", "leader-completeness",
-     "A committed entry is in the log of every leader of a later term.", election_page,
-     "The election restriction"},
-    {"State Machine Safety", "state-machine-safety",
-     "Every node applies the same committed entries, in order and once each. A follower commits "
-     "only entries that it has compared with the leader's.",
-     machine_page, "Applying committed entries"},
-    {"Election Restriction", "election-restriction",
-     "RequestVote names the candidate's last entry. A node grants it only if that is at least as "
-     "up-to-date as its own: the later term wins, then the higher index.",
-     election_page, "The election restriction"},
-    {"Consistency Check", "consistency-check",
-     "A follower accepts entries only if it has prev_log_index with prev_log_term, "
-     "replaces conflicting entries, and "
-     "acknowledges only the part of its log that it knows to match the leader's.",
-     log_page, "Log matching"},
-    {"Keep Acknowledged Entries", "keeps-acknowledged",
-     "A follower stores what it acknowledges, and deletes an entry only when the current leader "
-     "sends a conflicting one. A late AppendEntries or a restart must not shorten its log.",
-     log_page, "Log matching"},
-    {"Commit Rule", "durable-on-a-majority",
-     "A leader commits an entry, and replies to its client, only after a majority has acknowledged "
-     "it in this term. Duplicates and acknowledgements from earlier terms do not count.",
-     log_page, "The commit rule"},
-    {"Current-Term Commit Rule", "committed-for-good",
-     "A leader counts replicas only for entries of its own term. An older entry can be overwritten "
-     "even on a majority (Figure 8), until a newer one commits after it.",
-     log_page, "Figure 8: the trap of the older entry"},
-    {"Linearizable Reads", "answer-is-current",
-     "A read sees every write that was acknowledged before it. A leader may have been replaced "
-     "without knowing, so it must reach a majority before it replies.",
-     machine_page, "Linearizable reads"},
-    {"Persist Before Replying", "said-is-durable",
-     "Write a vote or an entry and wait for Persisted before you send or count it. That includes a "
-     "leader's own vote and its own replica.",
-     machine_page, "Pull the plug"},
-    {"Persistent State", "restart-as-written",
-     "A node writes its term before it uses it, and restores term, vote and log when it starts.",
-     machine_page, "Pull the plug"},
-    {"Election Liveness", "liveness",
-     "A connected majority elects a leader and keeps it. That takes randomized election timeouts, "
-     "regular heartbeats, and a timer that only a granted vote or the current leader resets.",
-     election_page, "Three roles"},
-    {"Replication Liveness", "liveness",
-     "A leader that reaches a majority commits requests and replies to them. It resends what was "
-     "lost, and backs up after a mismatch.",
-     log_page, "Log matching"},
-    {"Election Timer", "election-timer",
-     "A follower resets its election timer when it grants a vote or receives a message from the "
-     "current leader. Nothing else postpones its election.",
-     election_page, "Three roles"},
-    {"Monotonic State", "nothing-goes-back",
-     "While a node runs, its term and commit index never decrease, nor does a leader's "
-     "match_index. Replies can arrive out of order.",
-     log_page, "The commit rule"},
-    {"Prompt Commit", "commits-in-time",
-     "A leader commits an entry of its term as soon as a majority has it. The last acknowledgement "
-     "may be its own.",
-     log_page, "The commit rule"},
-    {"Same State", "same-state",
-     "Nodes at the same applied index have the same keys, values and sessions, whether those came "
-     "from the log or from a snapshot.",
-     machine_page, "Applying committed entries"},
-    {"Exactly Once", "sessions-as-logged",
-     "A retry with the same session and sequence number gets the first result, and is not applied "
-     "again.",
-     readme_page, "How it works"},
-    {"ReadIndex", "read-is-confirmed",
-     "Unless lease reads are on, a leader answers a read only after a majority has replied to a "
-     "heartbeat sent after the read arrived.",
-     machine_page, "Linearizable reads"},
-    {"Truthful Responses", "answered-as-due",
-     "A request in the log is acknowledged only if its own entry commits, and rejected only if it "
-     "can never take effect. Until then its outcome is unknown.",
-     readme_page, "How it works"},
-    {"Request Timeout", "answered-in-time",
-     "Every read and write gets a response within the request timeout.", readme_page,
-     "How it works"},
-    {"Bootstrap", "founded-with-disks",
-     "A cluster is bootstrapped by nodes with the same list of peers, and its first entry records "
-     "each voter's disk ID.",
-     readme_page, "How it works"},
-    {"Latest Configuration", "members-as-logged",
-     "A node uses the latest configuration in its log. A snapshot contains the configuration as of "
-     "its last entry.",
-     readme_page, "How it works"},
-    {"Safe Membership Change", "members-as-asked",
-     "A leader changes the membership as requested, and only after the previous change and an "
-     "entry of its own term are committed. Changing several voters takes joint consensus.",
-     readme_page, "How it works"},
-    {"Catch Up First", "voters-have-the-log",
-     "A node becomes a voter only after it has everything that was committed when its addition was "
-     "requested.",
-     readme_page, "How it works"},
-    {"Connected Members", "members-are-reached",
-     "A node's peers are exactly the members, and any new voters that are catching up.",
-     readme_page, "How it works"},
+struct NamedRule {
+  std::string_view checker;
+  sim::RuleText text;
+};
+
+constexpr auto all_rules = std::to_array<NamedRule>({
+    {"election-safety",
+     {"Election Safety", "At most one leader can be elected in a term.", election_page, "Terms"}},
+    {"one-vote-a-term",
+     {"One Vote per Term",
+      "A node votes for at most one candidate in a term, even if it restarts in between.",
+      election_page, "RequestVote"}},
+    {"elected-by-a-majority",
+     {"Majority Vote",
+      "A leader needs votes from more than half of the nodes. Each node counts once, and only if "
+      "it "
+      "granted its vote in this term.",
+      election_page, "Three roles"}},
+    {"enters-later-terms",
+     {"Term Check",
+      "A node rejects requests from older terms, and becomes a follower when it sees a newer term.",
+      election_page, "Terms"}},
+    {"leader-append-only",
+     {"Leader Append-Only",
+      "A leader never changes or deletes its entries. It only appends entries of its own term.",
+      log_page, "Log matching"}},
+    {"log-matching",
+     {"Log Matching",
+      "Two logs that have an entry with the same index and term are identical up to that entry.",
+      log_page, "Log matching"}},
+    {"leader-completeness",
+     {"Leader Completeness", "A committed entry is in the log of every leader of a later term.",
+      election_page, "The election restriction"}},
+    {"state-machine-safety",
+     {"State Machine Safety",
+      "Every node applies the same committed entries, in order and once each. A follower commits "
+      "only entries that it has compared with the leader's.",
+      machine_page, "Applying committed entries"}},
+    {"election-restriction",
+     {"Election Restriction",
+      "RequestVote names the candidate's last entry. A node grants it only if that is at least as "
+      "up-to-date as its own: the later term wins, then the higher index.",
+      election_page, "The election restriction"}},
+    {"consistency-check",
+     {"Consistency Check",
+      "A follower accepts entries only if it has prev_log_index with prev_log_term, "
+      "replaces conflicting entries, and "
+      "acknowledges only the part of its log that it knows to match the leader's.",
+      log_page, "Log matching"}},
+    {"keeps-acknowledged",
+     {"Keep Acknowledged Entries",
+      "A follower stores what it acknowledges, and deletes an entry only when the current leader "
+      "sends a conflicting one. A late AppendEntries or a restart must not shorten its log.",
+      log_page, "Log matching"}},
+    {"durable-on-a-majority",
+     {"Commit Rule",
+      "A leader commits an entry, and replies to its client, only after a majority has "
+      "acknowledged "
+      "it in this term. Duplicates and acknowledgements from earlier terms do not count.",
+      log_page, "The commit rule"}},
+    {"committed-for-good",
+     {"Current-Term Commit Rule",
+      "A leader counts replicas only for entries of its own term. An older entry can be "
+      "overwritten "
+      "even on a majority (Figure 8), until a newer one commits after it.",
+      log_page, "Figure 8: the trap of the older entry"}},
+    {"answer-is-current",
+     {"Linearizable Reads",
+      "A read sees every write that was acknowledged before it. A leader may have been replaced "
+      "without knowing, so it must reach a majority before it replies.",
+      machine_page, "Linearizable reads"}},
+    {"said-is-durable",
+     {"Persist Before Replying",
+      "Write a vote or an entry and wait for Persisted before you send or count it. That includes "
+      "a "
+      "leader's own vote and its own replica.",
+      machine_page, "Pull the plug"}},
+    {"restart-as-written",
+     {"Persistent State",
+      "A node writes its term before it uses it, and restores term, vote and log when it starts.",
+      machine_page, "Pull the plug"}},
+    {"liveness",
+     {"Election Liveness",
+      "A connected majority elects a leader and keeps it. That takes randomized election timeouts, "
+      "regular heartbeats, and a timer that only a granted vote or the current leader resets.",
+      election_page, "Three roles"}},
+    {"liveness",
+     {"Replication Liveness",
+      "A leader that reaches a majority commits requests and replies to them. It resends what was "
+      "lost, and backs up after a mismatch.",
+      log_page, "Log matching"}},
+    {"election-timer",
+     {"Election Timer",
+      "A follower resets its election timer when it grants a vote or receives a message from the "
+      "current leader. Nothing else postpones its election.",
+      election_page, "Three roles"}},
+    {"nothing-goes-back",
+     {"Monotonic State",
+      "While a node runs, its term and commit index never decrease, nor does a leader's "
+      "match_index. Replies can arrive out of order.",
+      log_page, "The commit rule"}},
+    {"commits-in-time",
+     {"Prompt Commit",
+      "A leader commits an entry of its term as soon as a majority has it. The last "
+      "acknowledgement "
+      "may be its own.",
+      log_page, "The commit rule"}},
+    {"same-state",
+     {"Same State",
+      "Nodes at the same applied index have the same keys, values and sessions, whether those came "
+      "from the log or from a snapshot.",
+      machine_page, "Applying committed entries"}},
+    {"sessions-as-logged",
+     {"Exactly Once",
+      "A retry with the same session and sequence number gets the first result, and is not applied "
+      "again.",
+      readme_page, "How it works"}},
+    {"read-is-confirmed",
+     {"ReadIndex",
+      "Unless lease reads are on, a leader answers a read only after a majority has replied to a "
+      "heartbeat sent after the read arrived.",
+      machine_page, "Linearizable reads"}},
+    {"answered-as-due",
+     {"Truthful Responses",
+      "A request in the log is acknowledged only if its own entry commits, and rejected only if it "
+      "can never take effect. Until then its outcome is unknown.",
+      readme_page, "How it works"}},
+    {"answered-in-time",
+     {"Request Timeout", "Every read and write gets a response within the request timeout.",
+      readme_page, "How it works"}},
+    {"founded-with-disks",
+     {"Bootstrap",
+      "A cluster is bootstrapped by nodes with the same list of peers, and its first entry records "
+      "each voter's disk ID.",
+      readme_page, "How it works"}},
+    {"members-as-logged",
+     {"Latest Configuration",
+      "A node uses the latest configuration in its log. A snapshot contains the configuration as "
+      "of "
+      "its last entry.",
+      readme_page, "How it works"}},
+    {"members-as-asked",
+     {"Safe Membership Change",
+      "A leader changes the membership as requested, and only after the previous change and an "
+      "entry of its own term are committed. Changing several voters takes joint consensus.",
+      readme_page, "How it works"}},
+    {"voters-have-the-log",
+     {"Catch Up First",
+      "A node becomes a voter only after it has everything that was committed when its addition "
+      "was "
+      "requested.",
+      readme_page, "How it works"}},
+    {"members-are-reached",
+     {"Connected Members",
+      "A node's peers are exactly the members, and any new voters that are catching up.",
+      readme_page, "How it works"}},
 });
-static_assert(all_rule_texts.size() == std::to_underlying(Rule::connected_members) + 1);
+static_assert(all_rules.size() == std::to_underlying(Rule::connected_members) + 1);
 
 }  // namespace
 
-std::span<const RuleText> rule_texts() { return all_rule_texts; }
+std::vector<sim::RuleText> rule_texts() {
+  std::vector<sim::RuleText> texts;
+  texts.reserve(all_rules.size());
+  for (const NamedRule& rule : all_rules) texts.push_back(rule.text);
+  return texts;
+}
 
-const RuleText& text_of(Rule rule) { return all_rule_texts.at(std::to_underlying(rule)); }
+sim::Finding finding_of(Rule rule, const std::string& sentence) {
+  return {std::string(all_rules.at(std::to_underlying(rule)).checker),
+          violation_of(rule, sentence)};
+}
 
 std::string violation_of(Rule rule, const std::string& sentence) {
-  return std::string(text_of(rule).name) + ": " + sentence;
+  return std::string(all_rules.at(std::to_underlying(rule)).text.name) + ": " + sentence;
 }
 
 std::optional<Term> sender_term(const Message& message) {

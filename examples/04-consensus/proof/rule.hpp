@@ -4,11 +4,11 @@
 
 #include <cstdint>
 #include <optional>
-#include <span>
 #include <string>
-#include <string_view>
+#include <vector>
 
 #include "messages.hpp"
+#include "sim/rule_text.hpp"
 
 namespace raft {
 
@@ -51,17 +51,11 @@ enum class Rule : std::uint8_t {
   connected_members,
 };
 
-struct RuleText {
-  std::string_view name;
-  std::string_view checker;  // under which raft_sim reports it
-  std::string_view requirement;
-  std::string_view page;     // of the book, or the README
-  std::string_view section;  // a heading on that page
-};
-
 /// In the order of Rule.
-std::span<const RuleText> rule_texts();
-const RuleText& text_of(Rule rule);
+std::vector<sim::RuleText> rule_texts();
+
+/// A violation as raft_sim reports it, under the rule's short name.
+sim::Finding finding_of(Rule rule, const std::string& sentence);
 
 /// "RULE NAME: sentence".
 std::string violation_of(Rule rule, const std::string& sentence);

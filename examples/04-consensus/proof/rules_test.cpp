@@ -207,7 +207,7 @@ TEST(RaftRules, ARandomSeedIsShrunkAndEndsAtTheViolation) {
 }
 
 TEST(RaftRules, NameSectionsThatTheBookHas) {
-  for (const RuleText& rule : rule_texts()) {
+  for (const sim::RuleText& rule : rule_texts()) {
     std::ostringstream page;
     page << std::ifstream(std::filesystem::path(LAB_ROOT) / rule.page).rdbuf();
     EXPECT_TRUE(page.str().contains("# " + std::string(rule.section))) << rule.section;

@@ -197,18 +197,14 @@ void ScriptedCluster::restart(Id node) {
   if (Promises::judged() == all_promises.size() && !is_over()) start(node);
 }
 
-sim::RunResult ScriptedCluster::result() const {
+sim::ScriptedRun ScriptedCluster::result() const {
   sim::RunResult result;
   result.noted.assign(promises_.noted().begin(), promises_.noted().end());
-  if (!result.noted.empty()) {
-    result.checker = result.noted.front().checker;
-    result.what = result.noted.front().what;
-  }
   result.events = steps_;
   result.simulated = time_.time_since_epoch();
   result.hash = hash_.value();
   result.tallies = promises_.tallies();
-  return result;
+  return {result, result.noted.empty() ? sim::Account{} : narrator_.account(result.noted.front())};
 }
 
 }  // namespace raft

@@ -14,7 +14,7 @@
 
 #include "narrator.hpp"
 #include "promises.hpp"
-#include "sim/run_result.hpp"
+#include "sim/scripts.hpp"
 #include "sim/transcript.hpp"
 #include "system.hpp"
 
@@ -55,8 +55,7 @@ class ScriptedCluster {
   Packets history(Id from, Id to) const;
   void deliver(const Packets& packets);
 
-  sim::RunResult result() const;
-  const Narrator& narrator() const { return narrator_; }
+  sim::ScriptedRun result() const;
 
  private:
   using Filter = std::function<bool(const Packet&)>;

@@ -1,8 +1,5 @@
 #include "scripts.hpp"
 
-#include <algorithm>
-#include <array>
-
 #include "scripted_cluster.hpp"
 
 namespace raft {
@@ -152,69 +149,27 @@ void vote_crash_vote(ScriptedCluster& cluster) {
   cluster.replicate(3, {4, 5});
 }
 
-struct Script {
-  std::string_view name;
-  void (*play)(ScriptedCluster&);
-
-  /// In a plan, this takes the place of the options.
-  std::string title() const { return "scripted scenario " + std::string(name); }
-};
-
-constexpr auto all_scripts = std::to_array<Script>({
-    {"two-candidates", two_candidates},
-    {"late-votes", late_votes},
-    {"minority-leader", minority_leader},
-    {"outdated-candidate", outdated_candidate},
-    {"figure-8", figure_8},
-    {"late-acks", late_acks},
-    {"late-appends", late_appends},
-    {"vote-crash-vote", vote_crash_vote},
-});
-
-const Script* script_of(const sim::Plan& plan) {
-  const auto script = std::ranges::find(all_scripts, plan.options, &Script::title);
-  return script == all_scripts.end() ? nullptr : &*script;
-}
-
-std::expected<sim::RunResult, std::string> run_script(const sim::Plan& plan,
-                                                      sim::Transcript* transcript) {
-  if (plan.lines.size() > 1) return std::unexpected("a scripted scenario takes no other lines");
-  ScriptedCluster cluster(transcript);
-  script_of(plan)->play(cluster);
-  sim::RunResult result = cluster.result();
-  result.seed = plan.seed;
-  return result;
+sim::Script on_five_nodes(std::string_view name, void (*play)(ScriptedCluster&)) {
+  return {name, [play](sim::Transcript* transcript) {
+            ScriptedCluster cluster(transcript);
+            play(cluster);
+            return cluster.result();
+          }};
 }
 
 }  // namespace
 
 sim::Program with_scripts(const sim::Program& random) {
-  sim::Program program = random;
-  program.draw_plan = [draw = random.draw_plan](std::uint64_t seed, const sim::Settings& settings) {
-    auto plan = draw(seed, settings);
-    if (plan && seed < all_scripts.size() && settings.empty()) {
-      plan->options = all_scripts.at(seed).title();
-      plan->lines = {plan->lines.back()};  // every plan ends with a heal
-    }
-    return plan;
-  };
-  program.run = [run = random.run](const sim::Plan& plan, sim::Transcript* transcript,
-                                   sim::Hashing hashing) {
-    return script_of(plan) ? run_script(plan, transcript) : run(plan, transcript, hashing);
-  };
-  program.run_until = [run = random.run_until](const sim::Plan& plan, core::Instant until) {
-    return script_of(plan) ? run_script(plan, nullptr) : run(plan, until);
-  };
-  program.narrate = [narrate = random.narrate](const sim::Plan& plan, const sim::Finding& finding) {
-    const Script* script = script_of(plan);
-    if (script == nullptr) return narrate(plan, finding);
-    ScriptedCluster cluster(nullptr);
-    script->play(cluster);
-    sim::Account account = cluster.narrator().account(finding);
-    account.title = script->title();
-    return account;
-  };
-  return program;
+  return sim::with_scripts(random, {
+                                       on_five_nodes("two-candidates", two_candidates),
+                                       on_five_nodes("late-votes", late_votes),
+                                       on_five_nodes("minority-leader", minority_leader),
+                                       on_five_nodes("outdated-candidate", outdated_candidate),
+                                       on_five_nodes("figure-8", figure_8),
+                                       on_five_nodes("late-acks", late_acks),
+                                       on_five_nodes("late-appends", late_appends),
+                                       on_five_nodes("vote-crash-vote", vote_crash_vote),
+                                   });
 }
 
 }  // namespace raft

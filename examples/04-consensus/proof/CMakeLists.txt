@@ -37,10 +37,11 @@ lab_test(raft_http_test
   SOURCES http_test.cpp http_client_test.cpp openapi_test.cpp story_test.cpp flags_test.cpp
   LINKS raft_http)
 
-# A plan that once broke members-are-reached: a new voter catches up during a leadership transfer.
-add_test(NAME slow.raft_catch_up_during_transfer
-  COMMAND raft_sim sim --plan ${CMAKE_CURRENT_SOURCE_DIR}/plans/catch-up-during-transfer.txt)
-set_tests_properties(slow.raft_catch_up_during_transfer PROPERTIES LABELS slow)
+# Cases that random seeds rarely or never produce.
+foreach(plan IN ITEMS catch-up-during-transfer no-second-bootstrap)
+  add_test(NAME slow.raft_${plan} COMMAND raft_sim sim --plan ${CMAKE_CURRENT_SOURCE_DIR}/plans/${plan}.txt)
+  set_tests_properties(slow.raft_${plan} PROPERTIES LABELS slow)
+endforeach()
 add_dependencies(slow_tests raft_sim)
 
 # raft_stage(STAGE FOUND): what the simulator finds in a stage, as stages/README.md tells it.

@@ -12,8 +12,10 @@ FullChecker::FullChecker(const Options& options)
 }
 
 void FullChecker::on_fault(core::Instant, const sim::Line& line) {
+  if (const auto* lost = std::get_if<sim::LostDisk>(&line.action)) rules_.on_data_loss(lost->node);
   const auto* restore = std::get_if<sim::Restore>(&line.action);
   if (restore == nullptr) return;
+  rules_.on_data_loss(restore->node);
   if (restore->node == invariants_.leader()) {
     is_leader_restored_ = true;
   } else {

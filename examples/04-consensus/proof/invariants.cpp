@@ -20,12 +20,12 @@ void Invariants::check(const Step& step) {
   if (found()) return;
   const Raft& raft = step.raft;
   Before& before = nodes_[raft.self()];
-  if (std::holds_alternative<core::Start<Protocol>>(step.input)) {
+  const bool is_start = std::holds_alternative<core::Start<Protocol>>(step.input);
+  if (is_start) {
     check_restart(step, before);
     before = {};
   } else {
     check_vote(step, before);
-    check_timer(step, before);
     if (raft.log().base_index() > before.commit_index) ++installed_snapshots_;
   }
   if (raft.current_term() < before.term || raft.commit_index() < before.commit_index) {
@@ -38,6 +38,7 @@ void Invariants::check(const Step& step) {
   check_new_entries(step, before);
   if (raft.commit_index() > before.commit_index) check_commit(step, before);
   check_members(step, before);
+  if (!is_start) check_timer(step, before);
   track_request(step, before);
   check_responses(step, before);
   track_log_end(step, before);

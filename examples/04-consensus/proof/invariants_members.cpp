@@ -41,6 +41,14 @@ void Invariants::check_members(const Step& step, Before& before) {
     if (raft.role() == Role::leader && index > before.members_index)
       check_new_members(step, before);
   }
+  if (const auto* chunk = step.received<InstallSnapshot>(); chunk && !chunk->parts.empty()) {
+    const auto* head = std::get_if<SnapshotHead>(&chunk->parts.front());
+    if (head != nullptr && head->members_index > head->last_included_index) {
+      report(Rule::latest_configuration, step,
+             "received a snapshot up to " + index_label(head->last_included_index) +
+                 " with the configuration from " + index_label(head->members_index));
+    }
+  }
   if (step.ready.peers) {
     before.peers = {raft.self()};
     for (const core::Peer& peer : *step.ready.peers) before.peers.insert(peer.id);

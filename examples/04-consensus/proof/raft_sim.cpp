@@ -50,7 +50,7 @@ ChangeMembers draw_change(const Options& options, core::Prng& prng) {
 /// A restored follower is safe only while its leader stays in office, so those runs are calm.
 void draw_rare_faults(Options& options, core::Prng& prng) {
   const bool is_calm = options.short_cuts == 0 && options.change_percent == 0;
-  if (is_calm && options.nodes >= 3 && prng.below(3) == 0) {
+  if (is_calm && options.nodes >= 3 && prng.below(2) == 0) {
     options.restored_disk = 1;
     options.transfer_percent = 0;
     options.election_timeout_ms = 600;

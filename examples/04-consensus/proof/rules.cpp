@@ -40,7 +40,10 @@ std::set<core::NodeId> Rules::disks_with(Position entry) const {
 void Rules::on_input(core::NodeId node, const core::Input<Protocol>& input) {
   Observed& self = nodes_[node];
   if (const auto* start = std::get_if<core::Start<Protocol>>(&input)) {
-    on_start(node, *start);
+    self.process = {};
+    self.term_before_restart = self.term;
+    on_durable(node, start->recovered.snapshot);
+    for (const auto& write : start->recovered.log) on_durable(node, write.records);
   } else if (const auto* persisted = std::get_if<core::Persisted>(&input)) {
     const auto is_synced = [&](const core::Write<Protocol>& write) {
       return write.lane == persisted->lane && write.seq <= persisted->seq;
@@ -57,20 +60,12 @@ void Rules::on_input(core::NodeId node, const core::Input<Protocol>& input) {
   }
 }
 
-void Rules::on_start(core::NodeId node, const core::Start<Protocol>& start) {
+void Rules::on_data_loss(core::NodeId node) {
+  lost_data_.insert(node);
   Observed& self = nodes_[node];
-  if (self.incarnation > 0 && (start.disk != self.disk || start.incarnation <= self.incarnation)) {
-    lost_data_.insert(node);  // so it cannot be held to what it sent before
-    self.term = {};
-    self.votes.clear();
-    self.acknowledged.clear();
-  }
-  self.disk = start.disk;
-  self.incarnation = start.incarnation;
-  self.process = {};
-  self.term_before_restart = self.term;
-  on_durable(node, start.recovered.snapshot);
-  for (const auto& write : start.recovered.log) on_durable(node, write.records);
+  self.term = {};
+  self.votes.clear();
+  self.acknowledged.clear();
 }
 
 void Rules::on_receive(core::NodeId node, core::NodeId from, const Message& message) {

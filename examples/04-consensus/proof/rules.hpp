@@ -36,12 +36,13 @@ class Rules {
   /// Returns the new violations. Each group has at most one in a run: the rest follow from it.
   std::vector<Violation> on_output(core::NodeId node, const core::Ready<Protocol>& ready);
 
+  /// Its disk was emptied or restored from a backup, so it cannot be held to what it sent before.
+  void on_data_loss(core::NodeId node);
   /// Leaves out the rules that count a majority or reconstruct a log: both need a fixed membership.
   void allow_membership_changes() { has_fixed_members_ = false; }
 
   /// Whether the core needs every node for its first election, and has committed nothing yet.
   bool is_bootstrapping() const { return needs_bootstrap_ && committed_.empty(); }
-  /// Whether the node's disk was ever replaced, or restored from a backup.
   bool has_lost_data(core::NodeId node) const { return lost_data_.contains(node); }
   /// The other nodes whose votes have reached the candidate.
   std::set<core::NodeId> voters_of(core::NodeId candidate, Term term) const;
@@ -72,8 +73,6 @@ class Rules {
 
   struct Observed {
     Process process;
-    std::optional<core::DiskId> disk;
-    std::uint64_t incarnation = 0;
     // What it sent.
     Term term;
     Term term_before_restart;
@@ -104,7 +103,6 @@ class Rules {
   void report(Rule rule, const std::string& what);
   bool is_majority(std::size_t count) const { return count > size_ / 2; }
   bool leads(core::NodeId node, Term term) const;
-  void on_start(core::NodeId node, const core::Start<Protocol>& start);
   void on_receive(core::NodeId node, core::NodeId from, const Message& message);
   void on_durable(core::NodeId node, const std::vector<Record>& records);
   void check_term(core::NodeId node, Term term);

@@ -56,6 +56,14 @@ TEST_F(ExplainTest, KeepsTheLinesWithoutWhichTheFailureVanishesChangesOrComesLat
             "rule: Nothing is lost.\n");
 }
 
+TEST_F(ExplainTest, TriesOtherSeedsToDropLinesThatOnlyAffectTiming) {
+  const std::string text = explained([](const Plan& plan) {
+    const bool is_timing_right = plan.seed == 2 || plan.lines.size() == 100;
+    return is_timing_right && has(plan, 7) ? violation("no-loss", 100) : RunResult();
+  });
+  EXPECT_TRUE(text.starts_with("Seed 0, shrunk from 99 requests and faults to 1:")) << text;
+}
+
 TEST_F(ExplainTest, ShrinksACrash) {
   const std::string text = explained([](const Plan& plan) {
     if (has(plan, 7)) std::abort();

@@ -11,15 +11,24 @@ namespace {
 class Shrinker {
  public:
   Shrinker(Failure failure, const Trial& trial)
-      : best_(std::move(failure)), trial_(trial), until_(best_.result.simulated + max_delay) {}
+      : best_(std::move(failure)),
+        trial_(trial),
+        until_(best_.result.simulated + max_delay),
+        seed_(best_.plan.seed) {}
 
   Failure run() {
     const auto& lines = best_.plan.lines;
     const core::Instant violation(best_.result.simulated);
     try_without(std::ranges::upper_bound(lines, violation, {}, &Line::at) - lines.begin(), size());
-    for (std::ptrdiff_t chunk = size(); chunk > 1; chunk = (std::min(chunk, size()) + 1) / 2) {
-      sweep(chunk);
+    halve(few_lines);
+    // Deleting a line shifts the timing of all that follows, so a failure that depends on timing
+    // keeps lines that do not cause it. Under another seed, it may not need them.
+    for (int round = 0; round < max_reseeds && size() > few_lines; ++round) {
+      ++seed_;
+      halve(few_lines);
     }
+    seed_ = best_.plan.seed;
+    if (size() > few_lines) halve(size());
     while (sweep(1)) {
     }
     return std::move(best_);
@@ -30,9 +39,19 @@ class Shrinker {
   static constexpr core::Duration max_delay = std::chrono::milliseconds(100);
   static constexpr std::uint64_t max_trials = 500;
   static constexpr std::uint64_t max_events = 600'000;
+  static constexpr int max_reseeds = 6;
+  static constexpr std::ptrdiff_t few_lines = 8;
 
   /// Not counting the heal, which is the last line.
   std::ptrdiff_t size() const { return std::ssize(best_.plan.lines) - 1; }
+
+  /// Tries to delete halves, then quarters, and so on, in at most `groups` groups of two or more.
+  void halve(std::ptrdiff_t groups) {
+    for (std::ptrdiff_t chunk = size(); chunk > 1 && chunk * groups >= size();
+         chunk = (std::min(chunk, size()) + 1) / 2) {
+      sweep(chunk);
+    }
+  }
 
   /// Tries to delete each group of `chunk` lines. Returns whether any was deleted.
   bool sweep(std::ptrdiff_t chunk) {
@@ -46,6 +65,7 @@ class Shrinker {
   void try_without(std::ptrdiff_t begin, std::ptrdiff_t end) {
     if (begin >= end || trials_ >= max_trials || events_ >= max_events) return;
     Plan plan = best_.plan;
+    plan.seed = seed_;
     plan.lines.erase(plan.lines.begin() + begin, plan.lines.begin() + end);
     RunResult result = trial_(plan, until_);
     ++trials_;
@@ -57,6 +77,7 @@ class Shrinker {
   Failure best_;
   const Trial& trial_;
   core::Instant until_;
+  std::uint64_t seed_;
   std::uint64_t trials_ = 0;
   std::uint64_t events_ = 0;
 };

@@ -24,18 +24,14 @@ std::string column(std::string text, std::size_t width) {
   return text;
 }
 
-/// A snapshot or a configuration that is being written.
-std::optional<std::string> milestone_in(const Record& record) {
-  if (const auto* head = std::get_if<SnapshotHead>(&record)) {
-    return "began writing a snapshot up to " + index_label(head->last_included_index);
-  }
+std::optional<std::string> configuration_in(const Record& record) {
   const auto* part = std::get_if<LogFrom>(&record);
   for (std::size_t i = 0; part != nullptr && i < part->entries.size(); ++i) {
     const auto* members = std::get_if<Members>(&part->entries[i].payload);
     if (members == nullptr) continue;
     std::string voters;
     for (const core::Peer& voter : members->voters) voters += " " + std::to_string(voter.id.value);
-    return std::string(members->outgoing.empty() ? "wrote a" : "wrote a joint") +
+    return std::string(members->outgoing.empty() ? "appended a" : "appended a joint") +
            " configuration at " + index_label(part->first + i) + ": voters" + voters;
   }
   return {};
@@ -131,7 +127,12 @@ void Narrator::on_output(core::Instant at, core::NodeId node, const core::Ready<
   for (const auto& write : ready.writes) {
     if (write.lane == core::Lane::control) on_write(node, write.records);
     for (const Record& record : write.records) {
-      if (const auto sentence = milestone_in(record)) add(node, *sentence, "milestone");
+      if (const auto* head = std::get_if<SnapshotHead>(&record)) {
+        add(node, "began writing a snapshot up to " + index_label(head->last_included_index),
+            "saving");
+      } else if (const auto sentence = configuration_in(record)) {
+        if (std::ranges::count(events_, *sentence, &Event::sentence) == 0) add(node, *sentence);
+      }
     }
   }
   for (const auto& sent : ready.messages) on_send(node, sent.to, sent.message);

@@ -31,7 +31,7 @@ class Elections(ClusterTest):
         follower.wait_for_line(rf"term \d+  follows node {leader.number}")
 
     def test_a_split_vote_resolves_and_requests_from_lower_terms_are_denied(self):
-        cluster = self.cluster(5, "--no-pre-vote", "--no-check-quorum")
+        cluster = self.cluster(5, "--lab", "--no-pre-vote", "--no-check-quorum")
         leader = cluster.wait_for_leader()
         cluster.put_until_done(leader, "a", "1")
         cluster.set_links("delay {peer} 60000")  # each node times out before any request arrives

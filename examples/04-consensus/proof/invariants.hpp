@@ -1,4 +1,4 @@
-// Checks what the messages of the shipped core do not show: timers, followers' commit indexes, state
+// Checks what the shipped core's messages do not show: timers, followers' commit indexes, state
 // machines and configurations. Each invariant compares a node with its own previous step, or with
 // the committed log. None predicts what the node does next.
 #pragma once

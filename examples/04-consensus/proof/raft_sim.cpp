@@ -70,8 +70,8 @@ sim::FaultSet System::faults() {
 }
 
 std::string System::address(core::NodeId node, std::uint32_t moves) {
-  const std::string name = "node-" + std::to_string(node.value);
-  return moves == 0 ? name : name + "-at-" + std::to_string(moves);
+  const std::string host = "node-" + std::to_string(node.value);
+  return moves == 0 ? host : host + "-at-" + std::to_string(moves);
 }
 
 Options System::draw_options(core::Prng& prng) {

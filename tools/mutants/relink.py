@@ -60,7 +60,8 @@ def build_mutants(build: Path, target: str, candidates: list[Path], program: Pat
         parts = [work / file.name if file in files else file for file in sources_of(unit)]
         source.write_text("".join(f'#include "{part}"\n' for part in parts))
         command = with_values(unit, {"-c": source, "-o": output, "-MF": output.with_suffix(".d")})
-        run([*command, "-w", "-iquote", str(files[0].parent), "-iquote", str(Path(__file__).resolve().parent)], build)
+        command += ["-w", "-D_GLIBCXX_ASSERTIONS"]  # an index out of range must fail, not just be undefined
+        run([*command, "-iquote", str(files[0].parent), "-iquote", str(Path(__file__).resolve().parent)], build)
         return str(output)
 
     without: set[int] = set()

@@ -50,7 +50,9 @@ std::optional<sim::Finding> FullChecker::at_end(core::Instant, Cores) {
 }
 
 std::optional<std::string> FullChecker::unserved() const {
-  return is_leader_restored_ ? std::nullopt : clients_.unserved();
+  if (is_leader_restored_) return {};
+  if (auto request = clients_.unserved()) return request;
+  return invariants_.lagging();
 }
 
 std::vector<sim::Tally> FullChecker::tallies() const {

@@ -35,6 +35,9 @@ class FullChecker : public sim::Watcher<Raft, Client>, private sim::Judge {
   }
   void on_client_crash(core::Instant, sim::ClientId client) override { clients_.on_crash(client); }
 
+  void on_heal(core::Instant, std::span<const core::NodeId> healed) override {
+    invariants_.on_heal(healed);
+  }
   void on_fault(core::Instant at, const sim::Line& line) override;
   void on_step(core::Instant at, core::NodeId node, const core::Now& now, const Input& input,
                const Ready& ready, Cores cores) override;

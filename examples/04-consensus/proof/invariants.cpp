@@ -1,6 +1,8 @@
 // Invariants: dispatch, elections and the leader's progress.
 #include "invariants.hpp"
 
+#include <algorithm>
+
 #include "sim/sentences.hpp"
 
 namespace raft {
@@ -20,8 +22,7 @@ void Invariants::check(const Step& step) {
   if (found()) return;
   const Raft& raft = step.raft;
   Before& before = nodes_[raft.self()];
-  const bool is_start = std::holds_alternative<core::Start<Protocol>>(step.input);
-  if (is_start) {
+  if (std::holds_alternative<core::Start<Protocol>>(step.input)) {
     check_restart(step, before);
     before = {};
   } else {
@@ -35,10 +36,11 @@ void Invariants::check(const Step& step) {
   }
   if (raft.role() == Role::leader && before.role != Role::leader) check_new_leader(step, before);
   if (raft.role() == Role::leader && before.role == Role::leader) check_progress(step, before);
+  if (step.received<TimeoutNow>() && raft.current_term() != before.term) ++transfers_;
   check_new_entries(step, before);
   if (raft.commit_index() > before.commit_index) check_commit(step, before);
   check_members(step, before);
-  if (!is_start) check_timer(step, before);
+  check_timer(step, before);
   track_request(step, before);
   check_responses(step, before);
   track_log_end(step, before);
@@ -75,7 +77,10 @@ void Invariants::check_timer(const Step& step, const Before& before) {
   const auto* snapshot = step.received<InstallSnapshot>();
   const bool is_new_term = raft.current_term() != before.term;
   std::string_view reason;
-  if (raft.voted_for() != core::NodeId{} && (is_new_term || raft.voted_for() != before.voted_for)) {
+  if (std::holds_alternative<core::Start<Protocol>>(step.input)) {
+    reason = "starting";
+  } else if (raft.voted_for() != core::NodeId{} &&
+             (is_new_term || raft.voted_for() != before.voted_for)) {
     reason = "granting a vote";
   } else if ((append && append->term >= before.term) ||
              (snapshot && snapshot->term >= before.term)) {
@@ -168,15 +173,31 @@ void Invariants::check_progress(const Step& step, const Before& before) {
   }
 }
 
+void Invariants::on_heal(std::span<const core::NodeId> healed) {
+  healed_.assign(healed.begin(), healed.end());
+  committed_at_heal_ = committed_.size();
+}
+
+std::optional<std::string> Invariants::lagging() const {
+  if (configurations_.empty()) return {};
+  for (const auto& [node, before] : nodes_) {
+    if (before.commit_index >= committed_at_heal_ || std::ranges::count(healed_, node) == 0)
+      continue;
+    if (!is_member(configurations_.rbegin()->second, node)) continue;
+    return label(node) + " has not caught up to " + index_label(committed_at_heal_);
+  }
+  return {};
+}
+
 core::NodeId Invariants::leader() const {
   return leaders_.empty() ? core::NodeId{} : leaders_.rbegin()->second;
 }
 
 std::vector<sim::Tally> Invariants::tallies() const {
-  return {{"leader-elected", leaders_.size()},
-          {"leadership-moved", transfers_},
-          {"members-changed", configurations_.size()},
-          {"snapshot-installed", installed_snapshots_}};
+  return {
+      {"leader-elected", leaders_.size()},         {"leadership-moved", transfers_},
+      {"request-forwarded", forwarded_},           {"lease-read", lease_reads_},
+      {"members-changed", configurations_.size()}, {"snapshot-installed", installed_snapshots_}};
 }
 
 /// Leaves out what merely mirrors a core, whose own digest covers it.

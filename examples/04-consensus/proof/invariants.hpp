@@ -8,6 +8,7 @@
 #include <map>
 #include <optional>
 #include <set>
+#include <span>
 #include <string>
 #include <tuple>
 #include <utility>
@@ -42,7 +43,10 @@ class Invariants : public sim::Judge {
 
   void check(const Step& step);
   void end_turn(core::NodeId node);
+  void on_heal(std::span<const core::NodeId> healed);
 
+  /// A healed member that still lacks what was committed before the heal, in words.
+  std::optional<std::string> lagging() const;
   bool has_committed() const { return !committed_.empty(); }
   /// Of the latest term that had one.
   core::NodeId leader() const;
@@ -130,6 +134,10 @@ class Invariants : public sim::Judge {
   std::map<Index, Members> configurations_;               // committed ones
   std::map<Index, State> states_;                         // after applying that index
   std::map<Once, Answer> results_;
+  std::vector<core::NodeId> healed_;
+  Index committed_at_heal_ = 0;
+  std::uint64_t forwarded_ = 0;
+  std::uint64_t lease_reads_ = 0;
   std::uint64_t installed_snapshots_ = 0;
   std::uint64_t transfers_ = 0;
 };

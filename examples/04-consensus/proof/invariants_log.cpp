@@ -26,6 +26,15 @@ void Invariants::track_log_end(const Step& step, Before& before) {
 }
 
 void Invariants::check_restart(const Step& step, const Before& before) {
+  for (const auto& write : std::get<core::Start<Protocol>>(step.input).recovered.log) {
+    for (const Record& record : write.records) {
+      const auto* saved = std::get_if<TermAndVote>(&record);
+      if (saved == nullptr || saved->current_term < step.raft.current_term()) continue;
+      if (saved->voted_for == core::NodeId{} || saved->voted_for == step.raft.voted_for()) continue;
+      report(Rule::persistent_state, step,
+             "restarted without its vote in " + label(saved->current_term));
+    }
+  }
   const Log& log = step.raft.log();
   for (Index index = log.base_index() + 1; index <= log.last_index(); ++index) {
     const Position position{log.term_at(index), index};
@@ -76,6 +85,10 @@ void Invariants::check_first_commit(const Step& step, const Before& before) {
     report(Rule::commit_rule, step,
            "committed " + label(entry) + " when it was durable only on " +
                sim::node_list({disks.begin(), disks.end()}));
+  }
+  if (is_joint(raft.members()) && raft.members_index() <= entry.index) {
+    report(Rule::safe_change, step,
+           "committed a joint configuration but did not append the final one");
   }
   for (Index index = committed_.size() + 1; index <= entry.index; ++index) {
     committed_.push_back({raft.log().term_at(index), raft.current_term()});

@@ -50,6 +50,9 @@ void Invariants::check_members(const Step& step, Before& before) {
     }
   }
   if (step.ready.peers) {
+    if (raft.members().cluster && step.ready.cluster != raft.members().cluster) {
+      report(Rule::bootstrap, step, "did not give its host the cluster ID to check peers against");
+    }
     before.peers = {raft.self()};
     for (const core::Peer& peer : *step.ready.peers) before.peers.insert(peer.id);
   }
@@ -76,7 +79,7 @@ void Invariants::check_new_members(const Step& step, const Before& before) {
              appended + " that makes " + label(voter.id) + " a voter before it has the committed " +
                  index_label(before.catch_up_goal));
     }
-    if (!voter.disk && raft.members_index() == 1) {
+    if (!voter.disk) {
       report(Rule::bootstrap, step, appended + " without the disk ID of " + label(voter.id));
     }
   }

@@ -59,6 +59,7 @@ void Invariants::check_responses(const Step& step, Before& before) {
 void Invariants::check_response(const Step& step, Before& before, const RequestKey& key,
                                 const Result& result) {
   const auto open = before.requests.extract(key);
+  if (step.received<Forwarded>() && std::holds_alternative<Executed>(result)) ++forwarded_;
   if (open.empty() || !open.mapped().at_leader || std::holds_alternative<Unknown>(result)) return;
   const Request& request = open.mapped();
   const bool is_rejected = std::holds_alternative<Refused>(result);
@@ -79,8 +80,6 @@ void Invariants::check_response(const Step& step, Before& before, const RequestK
     if (query->consistency == Consistency::linearizable) check_read(step, before, request);
   } else if (const auto* change = std::get_if<ChangeMembers>(&request.command)) {
     check_changed(step, *change, request.committed);
-  } else if (std::holds_alternative<TransferLeadership>(request.command)) {
-    ++transfers_;
   }
 }
 
@@ -95,7 +94,9 @@ void Invariants::check_read(const Step& step, const Before& before, const Reques
   for (const auto& [node, round] : before.confirmed_rounds) {
     if (round > request.round) confirmed.insert(node);
   }
-  if (config_.lease_reads || is_quorum(raft.members(), confirmed)) return;
+  if (is_quorum(raft.members(), confirmed)) return;
+  ++lease_reads_;
+  if (config_.lease_reads) return;
   report(Rule::read_index, step,
          "answered a read with lease reads off, when only " +
              sim::node_list({confirmed.begin(), confirmed.end()}) +

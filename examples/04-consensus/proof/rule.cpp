@@ -144,7 +144,7 @@ constexpr auto all_rules = std::to_array<NamedRule>({
       readme_page, "How it works"}},
     {"founded-with-disks",
      {"Bootstrap",
-      "A cluster is bootstrapped by nodes with the same list of peers, and its first entry records "
+      "A cluster is bootstrapped by nodes with the same list of peers, and a configuration records "
       "each voter's disk ID.",
       readme_page, "How it works"}},
     {"members-as-logged",

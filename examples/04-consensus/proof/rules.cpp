@@ -71,13 +71,17 @@ void Rules::on_data_loss(core::NodeId node) {
 void Rules::on_receive(core::NodeId node, core::NodeId from, const Message& message) {
   Observed& self = nodes_[node];
   Process& process = self.process;
+  // Not RequestVote, which a node may ignore while it has a leader.
+  if (is_one_of<AppendEntries, Voted, Stale>(message)) {
+    process.announced_term =
+        std::max(process.announced_term, sender_term(message).value_or(Term{}));
+  }
   if (const auto* request = std::get_if<RequestVote>(&message)) {
     self.vote_requests.insert({request->term, from});
   } else if (const auto* voted = std::get_if<Voted>(&message)) {
     if (voted->granted) self.voters[voted->term].insert(from);
   } else if (const auto* append = std::get_if<AppendEntries>(&message)) {
     self.newest_leader = std::max(self.newest_leader, append->term);
-    process.announced_term = std::max(process.announced_term, append->term);
     Index index = append->prev_log_index;
     const bool has_previous = index <= self.acknowledged[append->term] && index >= self.snapshot;
     if (has_previous && append->term == self.newest_leader) {
@@ -90,8 +94,6 @@ void Rules::on_receive(core::NodeId node, core::NodeId from, const Message& mess
     for (const Entry& entry : append->entries) self.entries.insert({entry.term, ++index});
   } else if (const auto* ack = std::get_if<Appended>(&message)) {
     on_ack(node, from, *ack);
-  } else if (const auto* stale = std::get_if<Stale>(&message)) {
-    process.announced_term = std::max(process.announced_term, stale->term);
   } else if (const auto* snapshot = std::get_if<InstallSnapshot>(&message)) {
     self.newest_leader = std::max(self.newest_leader, snapshot->term);
     self.snapshot = std::max(self.snapshot, snapshot->last_included_index);

@@ -152,6 +152,9 @@ TEST(RaftRules, CatchAnIgnoredTerm) {
   expect_caught(ignores_term_of<AppendEntries>(), "Term Check: node 4 ");
   expect_caught(on_received<Stale>([](Stale& stale, Term) { stale = {}; }),
                 "Term Check: node 1 still acted");
+  expect_caught(
+      on_received<Voted>([](Voted& vote, Term own) { vote.term = std::min(vote.term, own); }),
+      "Term Check: node 2 asked for votes");
 }
 
 TEST(RaftRules, CatchAVoteForAnOutdatedLog) {

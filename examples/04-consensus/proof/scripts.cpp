@@ -38,6 +38,14 @@ void late_votes(ScriptedCluster& cluster) {
   cluster.deliver(cluster.take(5, 4));
   cluster.deliver(cluster.take(4, 5));
   cluster.deliver(old_request);
+  cluster.note("node 1 moves two terms ahead, and denies node 2 its vote");
+  cluster.campaign(1);
+  cluster.campaign(1);
+  cluster.campaign(2);
+  cluster.deliver(cluster.take(2, 1));
+  const auto pending = cluster.take(1, 2);
+  if (!pending.empty()) cluster.deliver({pending.back()});
+  cluster.campaign(2);
 }
 
 void minority_leader(ScriptedCluster& cluster) {

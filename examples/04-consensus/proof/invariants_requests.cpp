@@ -94,7 +94,8 @@ void Invariants::check_read(const Step& step, const Before& before, const Reques
   for (const auto& [node, round] : before.confirmed_rounds) {
     if (round > request.round) confirmed.insert(node);
   }
-  if (is_quorum(raft.members(), confirmed)) return;
+  // The same step may append a configuration, before or after it serves the read.
+  if (is_quorum(before.members, confirmed) || is_quorum(raft.members(), confirmed)) return;
   ++lease_reads_;
   if (config_.lease_reads) return;
   report(Rule::read_index, step,

@@ -1,7 +1,10 @@
 // The other end of child_core.hpp: a core in C++ as a process that answers line by line.
 #pragma once
 
+#include <unistd.h>
+
 #include <cstdint>
+#include <cstdio>
 #include <expected>
 #include <iostream>
 #include <optional>
@@ -31,9 +34,21 @@ std::expected<std::string, std::string> answer_to(const std::string& line, std::
   return wire::to_json(answer);
 }
 
+/// Returns the original standard output, and sends whatever the core prints to standard error.
+inline std::FILE* reserve_stdout() {
+#ifndef __wasi__
+  if (std::FILE* original = ::fdopen(::dup(STDOUT_FILENO), "w")) {
+    ::dup2(STDERR_FILENO, STDOUT_FILENO);
+    return original;
+  }
+#endif
+  return stdout;
+}
+
 /// Until there are no more. Gives the program's exit code.
 template <class C, class Answer = CoreAnswer<typename C::Protocol>, class Show>
 int answer_lines(const Show& show) {
+  static std::FILE* const answers = reserve_stdout();
   std::optional<C> core;
   for (std::string line; std::getline(std::cin, line);) {
     const auto answer = answer_to<C, Answer>(line, core, show);
@@ -41,7 +56,8 @@ int answer_lines(const Show& show) {
       std::cerr << "error: " << answer.error() << "\n";
       return 1;
     }
-    std::cout << *answer << "\n" << std::flush;
+    std::fprintf(answers, "%s\n", answer->c_str());
+    std::fflush(nullptr);
   }
   return 0;
 }

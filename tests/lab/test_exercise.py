@@ -119,6 +119,16 @@ class Exercise(LabTest):
         self.assertEqual((state["queues"], state["tasks"]), ([], []))
         self.lab_ok("down")
 
+    def test_debugging_output_does_not_corrupt_the_lines_of_a_real_node(self):
+        self.solve()
+        file = PLACE / "queue.cpp"
+        file.write_text("#include <cstdio>\n" + file.read_text().replace("noexcept {", 'noexcept { std::puts("hi");'))
+        self.lab_ok("exercise", "make", "core", str(PLACE / "command"), EXERCISE.name)
+        start = (ROOT / "examples/01-queue/programs/exchange.txt").read_text().split("\n> ")[1].splitlines()[0]
+        done = subprocess.run(["sh", PLACE / "command"], input=start, capture_output=True, text=True, check=True)
+        self.assertIn("ready", json.loads(done.stdout))
+        self.assertEqual(done.stderr, "hi\n")
+
     def test_up_refuses_what_is_not_there(self):
         for name, words in [
             ("nothing", "./lab exercise list"),

@@ -29,7 +29,8 @@ def make(exercise: Exercise | None, name: str, program: str, file: Path, system:
     if program != "sim" and not node:
         return reject(f"my/{name} is not a core, so it cannot run on real nodes.\n"
                       f"     Simulate it with: ./lab sim {owner} --mine {name}")
-    built = build.build([answer] if program == "sim" or answer.is_compiled else [], [] if program == "sim" else [node])
+    built = build.build([answer] if program == "sim" or answer.is_compiled else [],
+                        [node] if program == "broker" else [])
     if built.error:
         print(f"my/{name} does not build:\n\n{built.error}", file=sys.stderr)
         return DOES_NOT_BUILD

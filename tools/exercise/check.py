@@ -33,16 +33,17 @@ def try_answer(exercise: Exercise) -> int:
     if built.error:
         print(f"It does not build:\n\n{built.error}")
         return mine.DOES_NOT_BUILD
-    tests_pass = try_tests(answer.tests(), answer, "unit tests") and all(
-        try_tests([str(BUILD / own), "test"], answer, "your own tests") for own in answer.own_test_programs)
-    if exercise.step and not tests_pass:  # they already explain the mistake, and much sooner
+    tests = try_tests(answer.tests(), answer, "unit tests")
+    for own in answer.own_test_programs if tests.good else []:
+        tests = try_tests([str(BUILD / own), "test"], answer, "your own tests")
+    if tests.crashed or (exercise.step and not tests.good):  # they already explain the mistake, and much sooner
         return NOT_KEPT
-    verdict = run_seeds(answer, tests_pass)
+    verdict = run_seeds(answer, tests.good)
     if verdict.crashed:
         places = crashes.places(verdict.errors, answer.folder)
         print(f"The simulator ended early: {verdict.crashed}", *places, sep="\n")
         return NOT_KEPT
-    if not tests_pass and not verdict.broken():
+    if not tests.good and not verdict.broken():
         print(f"The simulator found nothing more in {verdict.seeds:,} runs. Fix the unit tests first.")
         return NOT_KEPT
     tell_promises(verdict)
@@ -53,14 +54,14 @@ def try_answer(exercise: Exercise) -> int:
     return 0
 
 
-def try_tests(command: list[str], answer: Answer, title: str) -> bool:
+def try_tests(command: list[str], answer: Answer, title: str) -> build.Tests:
     tests = build.run_tests(command)
     print(report_of(tests, title), flush=True)
     if tests.crashed or "C++ exception" in tests.first:
         stack = crashes.native_stack([*command, "--gtest_catch_exceptions=0"]) if answer.is_compiled else tests.errors
         for place in crashes.places(stack, answer.folder):
             print(place)
-    return tests.good
+    return tests
 
 
 def run_seeds(answer: Answer, tests_pass: bool) -> build.Verdict:

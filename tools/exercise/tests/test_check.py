@@ -121,6 +121,7 @@ class Check(TestCase):
         status, said = self.check(tests=build.Tests(2, [], "core::require: no such task"))
         self.assertEqual(status, 1)
         self.assertIn("passed: 2, and then they ended early: core::require: no such task", said)
+        self.simulate.assert_not_called()
         gone = build.Verdict(500, crashed="Segmentation fault")
         status, said = self.check(first=gone)
         self.assertEqual(status, 1)

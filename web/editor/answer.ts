@@ -7,6 +7,10 @@ import type { Task } from "./exercise.ts";
 const compiler = new Remote<Compilation, Compiled>("compiler.js");
 let last: (Compiled & { key: string }) | undefined;
 
+export function hasCompiler(): boolean {
+  return last !== undefined;
+}
+
 export async function coreOf(
   task: Task,
   files: Files,

@@ -17,9 +17,12 @@ export interface Compiled {
   errors?: string;
 }
 
-const COMPILE = `-std=c++23 -fno-exceptions -O0 -w -ferror-limit=3 -ftemplate-backtrace-limit=2 -fno-color-diagnostics
+const FLAGS = `-std=c++23 -fno-exceptions -O0 -w -ferror-limit=3 -ftemplate-backtrace-limit=2 -fno-color-diagnostics
   -D_LIBCPP_HARDENING_MODE=_LIBCPP_HARDENING_MODE_DEBUG -nostdlibinc -isystem sysroot/c++ -idirafter sysroot/c
-  -Imy -c unit.cpp -o answer.o`.split(/\s+/);
+  -Imy`.split(/\s+/);
+const PRECOMPILE =
+  "-x c++-header -fpch-instantiate-templates -Xclang -fno-pch-timestamp prefix.hpp -o prefix.pch".split(" ");
+const COMPILE = "-include-pch prefix.pch -Xclang -fno-validate-pch -c unit.cpp -o answer.o".split(" ");
 const LINK = `answer.o sysroot/crt1-command.o -Lsysroot -lc++ -lc++abi -lc -lwasi-emulated-signal
   /usr/lib/wasm32-unknown-wasip1/libclang_rt.builtins.a --allow-undefined-file=lib/child/process_wasm.imports
   --stack-first -z stack-size=1048576 --max-memory=1073741824 --strip-debug -o answer.wasm`.split(/\s+/);
@@ -42,6 +45,18 @@ async function treeOf(names: string[]): Promise<Tree> {
   return root;
 }
 
+/** The headers that the answer includes, other than its own. Parsing them takes most of the time. */
+function prefixOf(files: Files): string {
+  const includes = [
+    ...Object.values(files)
+      .join("\n")
+      .matchAll(/^#include [<"](.+?)[>"]/gm),
+  ];
+  return includes.map(([line, name]) => (name in files ? "" : `${line}\n`)).join("");
+}
+
+let precompiled: { key: string; tree?: Tree } | undefined;
+
 serve<Compilation, Compiled>(async ({ build, files }, alive) => {
   const download = commands.clang(undefined, {}, { fetchProgress() {} });
   const [tree] = await Promise.all([treeOf(["sysroot", build.archive]), download]);
@@ -56,8 +71,18 @@ serve<Compilation, Compiled>(async ({ build, files }, alive) => {
   const sources = Object.keys(files).flatMap((name) => (name.endsWith(".cpp") ? [`my/${name}`] : []));
   const unit = [...sources, build.binding].map((path) => `#include "${path}"\n`).join("");
   try {
-    const flags = [...COMPILE, ...build.includes.map((folder) => `-I${folder}`)];
-    const compiled = await commands["clang++"](flags, { ...tree, my: files, "unit.cpp": unit }, options);
+    const flags = [...FLAGS, ...build.includes.map((folder) => `-I${folder}`)];
+    const prefix = prefixOf(files);
+    const key = build.archive + prefix;
+    if (precompiled?.key !== key) {
+      const made = await commands["clang++"]([...flags, ...PRECOMPILE], { ...tree, "prefix.hpp": prefix }, options);
+      precompiled = { key, tree: made };
+    }
+    const compiled = await commands["clang++"](
+      [...flags, ...COMPILE],
+      { ...precompiled.tree, my: files, "unit.cpp": unit },
+      options,
+    );
     // The answer comes first, so that it replaces the shipped class of the same name.
     const linked = await commands["wasm-ld"]([...LINK, ...build.objects], compiled, options);
     return { module: await WebAssembly.compile(linked?.["answer.wasm"] as Uint8Array<ArrayBuffer>) };

@@ -1,7 +1,7 @@
 // One exercise: its language and step, the workspace, the hints, and the buttons that run the answer.
 import { type Core, execute, NotBuilt } from "../engine/index.ts";
 import type { Playground } from "../playground/index.ts";
-import { coreOf } from "./answer.ts";
+import { coreOf, hasCompiler } from "./answer.ts";
 import { check } from "./check.ts";
 import { button, element } from "./dom.ts";
 import { type Exercise, LANGUAGES, type Language, type Task } from "./exercise.ts";
@@ -14,7 +14,7 @@ const KEYS = "Ctrl+Enter checks; Esc, then Tab, leaves the editor.";
 const ABOUT: Record<Language, string> = {
   typescript: "Types are not checked.",
   python: "The first check downloads Python (13 MB).",
-  "c++": "The first check downloads clang (32 MB), which needs about 1 GB of memory.",
+  "c++": "C++ needs clang: a 32 MB download and about 1 GB of memory.",
 };
 const UNSAVED = "This browser cannot save your work. Download it before you leave the page.";
 // A script reports progress after each step, but compiled code only after a whole command.
@@ -32,7 +32,7 @@ export class Editor {
     () => (this.#running ? this.#running.abort() : this.#runCheck()),
     "pg-button pg-primary",
   );
-  readonly #hint = button("", () => this.#showHints(this.#hints.children.length + 1));
+  readonly #hint = button("", () => this.#nextHint());
   readonly #hints = element("ol", { className: "ex-hints", ariaLive: "polite" });
   readonly #note = element("p", { className: "ex-note", ariaLive: "polite" });
   readonly #report = new Report();
@@ -88,7 +88,10 @@ export class Editor {
   get #workspace(): Workspace {
     const listener = {
       onCheck: () => this.#runCheck(),
-      onEdit: (isSaved: boolean) => this.#showNote(isSaved ? "" : UNSAVED),
+      onEdit: (isSaved: boolean) => {
+        this.#showNote(isSaved ? "" : UNSAVED);
+        this.#report.withdrawPass();
+      },
     };
     const workspace = this.#workspaces.get(this.#task.language) ?? new Workspace(this.#task, listener);
     this.#workspaces.set(this.#task.language, workspace);
@@ -100,7 +103,8 @@ export class Editor {
     this.#where.replaceChildren(element("strong", {}, "Your code"), ` in ${this.#task.step.where}`);
     this.#code.replaceChildren(this.#workspace.element);
     this.#workspace.showStartOf(this.#task.step);
-    this.#showHints(0);
+    this.#hints.replaceChildren();
+    this.#labelHint();
     this.#showNote("");
   }
 
@@ -110,13 +114,16 @@ export class Editor {
     this.#note.classList.toggle("ex-urgent", urgent !== "");
   }
 
-  /** A count beyond the last hint hides them all. */
-  #showHints(count: number): void {
-    const { hints } = this.#task.step;
-    if (count === 0 || count > hints.length) this.#hints.replaceChildren();
-    else this.#hints.append(element("li", {}, hints[count - 1]));
-    const shown = this.#hints.children.length;
-    this.#hint.textContent = shown < hints.length ? `Hint ${shown + 1} of ${hints.length}` : "Hide hints";
+  #nextHint(): void {
+    const hint = this.#task.step.hints[this.#hints.children.length];
+    if (hint) this.#hints.append(element("li", {}, hint));
+    else this.#workspace.showSolutionOf(this.#task.step);
+    this.#labelHint();
+  }
+
+  #labelHint(): void {
+    const [shown, all] = [this.#hints.children.length, this.#task.step.hints.length];
+    this.#hint.textContent = shown < all ? `Hint ${shown + 1} of ${all}` : "Show a solution";
   }
 
   #reset(): void {
@@ -144,7 +151,8 @@ export class Editor {
 
   #setRunning(running: AbortController | undefined): void {
     this.#running = running;
-    this.#check.textContent = running ? "Stop" : "Check";
+    const needsCompiler = this.#task.language === "c++" && !hasCompiler();
+    this.#check.textContent = running ? "Stop" : needsCompiler ? "Download clang (32 MB) and check" : "Check";
   }
 
   #clearResults(): void {
@@ -172,6 +180,8 @@ export class Editor {
     this.#setRunning(running);
     try {
       const report = (status: string) => this.#report.setStatus("busy", status);
+      report("Starting…");
+      this.#report.element.scrollIntoView({ block: "nearest" });
       await use(await coreOf(this.#task, this.#workspace.files, report, running.signal), running.signal);
     } catch (error) {
       if (this.#running !== running) return;
@@ -187,7 +197,6 @@ export class Editor {
 
   #play(): Promise<void> {
     return this.#withCore(async (core, signal) => {
-      this.#report.setStatus("busy", "Starting your code…");
       const command = this.#replayCommand("--plan plan.txt");
       await this.#newPlayground().drive({ system: this.#exercise.system, core, command });
       signal.throwIfAborted();

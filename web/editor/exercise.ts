@@ -10,6 +10,7 @@ export interface Step {
   title: string;
   where: string;
   starter: Files;
+  solution: Files;
   hints: string[];
   done: string;
   test_filter: string;

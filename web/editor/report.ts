@@ -43,6 +43,11 @@ export class Report {
     this.#bar.value = fraction ?? 0;
   }
 
+  /** A pass says nothing about code that was edited afterwards. */
+  withdrawPass(): void {
+    if (this.element.dataset.state === "passed") this.clear();
+  }
+
   showFailures(failures: Failure[], workspace: Workspace): void {
     this.#failures.replaceChildren();
     for (const failure of failures) this.addFailure(failure, workspace);

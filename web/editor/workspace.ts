@@ -13,11 +13,20 @@ import { button, element } from "./dom.ts";
 import type { Step, Task } from "./exercise.ts";
 import { load, save, watch } from "./storage.ts";
 
-const SYNTAX = {
-  typescript: javascript({ typescript: true }),
-  python: [python(), indentUnit.of("    ")],
-  "c++": cpp(),
-};
+function syntaxOf(file: string): Extension {
+  if (file.includes(".py")) return [python(), indentUnit.of("    ")];
+  return file.includes(".ts") ? javascript({ typescript: true }) : cpp();
+}
+
+// Jumping to a line must not scroll the page, because the editor loads while the reader is reading.
+const scrollOnlyEditor = EditorView.scrollHandler.of((view, { head }, { y }) => {
+  const line = y === "start" && view.domAtPos(head).node;
+  const target = line instanceof Text ? line.parentElement : line;
+  if (!(target instanceof HTMLElement)) return false;
+  view.scrollDOM.scrollTop = target.offsetTop - view.scrollDOM.clientHeight / 5;
+  return true;
+});
+const COMMON = [basicSetup, syntaxHighlighting(classHighlighter), EditorView.lineWrapping, scrollOnlyEditor];
 
 interface Listener {
   onCheck(): void;
@@ -36,13 +45,15 @@ export class Workspace {
   readonly #tabs = element("div", { className: "ex-tabs", role: "group", ariaLabel: "Files" });
   readonly element = element("div", {}, this.#tabs);
   readonly #files = new Map<string, { view: EditorView; tab: HTMLElement; pane: HTMLElement }>();
+  readonly #readOnly: Extension;
 
-  constructor({ exercise, language, version, step }: Task, listener: Listener) {
+  constructor({ exercise, version, step }: Task, listener: Listener) {
     const check = () => {
       listener.onCheck();
       return true;
     };
-    const shared = [keymap.of([{ key: "Mod-Enter", run: check }, indentWithTab]), basicSetup, SYNTAX[language]];
+    const shared = [keymap.of([{ key: "Mod-Enter", run: check }, indentWithTab]), COMMON];
+    this.#readOnly = [shared, EditorState.readOnly.of(true)];
     for (const [name, starter] of Object.entries(step.starter)) {
       const key = `course-answer/${exercise.name}/${name}`;
       const saving = EditorView.updateListener.of(({ docChanged, state }) => {
@@ -52,8 +63,7 @@ export class Workspace {
       watch(key, () => replaceText(view, load(key) ?? starter));
     }
     for (const [name, text] of Object.entries(version.support)) {
-      if (name.includes("_support"))
-        this.#add(name, `${name} (read-only)`, text, [shared, EditorState.readOnly.of(true)]);
+      if (/_(support|test)\./.test(name)) this.#add(name, `${name} (read-only)`, text, this.#readOnly);
     }
   }
 
@@ -77,9 +87,19 @@ export class Workspace {
     const files = this.files;
     const words: string[] = where.match(/[\w.]+/g) ?? [];
     const name = words.find((word) => Object.hasOwn(files, word)) ?? Object.keys(files)[0];
-    const definitions = words.map((word) => `(::|def |function |^ {2}|^\\w\\S* )${word}\\(`);
+    const definitions = words.map((word) => `(::|def |function |private |^ {2}|^\\w\\S* )${word}\\(`);
     const start = new RegExp(step > 0 ? `step ${step}:` : definitions.join("|"), "i");
     this.show(name, files[name].split("\n").findIndex((line) => start.test(line)) + 1);
+  }
+
+  /** Opens the files that the solution changes, beside the reader's own, at the first change. */
+  showSolutionOf({ starter, solution }: Step): void {
+    for (const name of Object.keys(starter).filter((file) => solution[file] !== starter[file])) {
+      const label = `${name} (solution)`;
+      replaceText(this.#files.get(label)?.view ?? this.#add(label, label, "", this.#readOnly), solution[name]);
+      const before = starter[name].split("\n");
+      this.show(label, solution[name].split("\n").findIndex((line, index) => line !== before[index]) + 1);
+    }
   }
 
   show(name: string, line?: number): EditorView | undefined {
@@ -90,12 +110,7 @@ export class Workspace {
     const view = this.#files.get(name)?.view;
     if (!view || !line) return view;
     const anchor = view.state.doc.line(Math.min(line, view.state.doc.lines)).from;
-    view.dispatch({ selection: { anchor } });
-    // scrollIntoView would move the page as well.
-    view.requestMeasure({
-      read: () => Number.parseFloat(getComputedStyle(view.contentDOM).lineHeight) * (line - 5),
-      write: (top) => requestAnimationFrame(() => view.scrollDOM.scrollTo({ top })),
-    });
+    view.dispatch({ selection: { anchor }, effects: EditorView.scrollIntoView(anchor, { y: "start" }) });
     return view;
   }
 
@@ -105,7 +120,7 @@ export class Workspace {
     const view = new EditorView({
       doc,
       parent: pane,
-      extensions: [extensions, attributes, syntaxHighlighting(classHighlighter)],
+      extensions: [extensions, attributes, syntaxOf(name)],
     });
     this.#files.set(name, { view, tab, pane });
     this.#tabs.append(tab);

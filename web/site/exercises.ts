@@ -8,7 +8,7 @@ import type { CppBuild, Exercise } from "../editor/exercise.ts";
 import { BUILD, make } from "./modules.ts";
 import { publish, publishFrom } from "./publish.ts";
 
-type Exported = Omit<Exercise, "cpp"> & { binding: string; links: string[] };
+type Exported = Omit<Exercise, "cpp"> & { tests: string; binding: string; links: string[] };
 
 const output = (program: string, ...args: string[]) =>
   execFileSync(program, args, { encoding: "utf8", maxBuffer: 1 << 28 });
@@ -91,7 +91,9 @@ export function buildExercise(exercise: Exported): void {
   for (const path of globSync(`${dirname(exercise.binding)}/*_support.hpp`)) {
     Object.assign(exercise.languages["c++"]?.support ?? {}, { [basename(path)]: readFileSync(path, "utf8") });
   }
-  const withoutSolutions = (key: string, value: unknown) => (key === "solution" ? undefined : value);
+  for (const { support } of Object.values(exercise.languages)) {
+    support[basename(exercise.tests)] = readFileSync(exercise.tests, "utf8");
+  }
   const described: Exercise = { ...exercise, cpp: publishCppBuild(exercise) };
-  publish(`exercises/${exercise.name}.json`, JSON.stringify(described, withoutSolutions));
+  publish(`exercises/${exercise.name}.json`, JSON.stringify(described));
 }

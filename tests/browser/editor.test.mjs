@@ -1,0 +1,176 @@
+// The exercise editors, served under a sub-path by a plain static server.
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { after, before, describe, test } from 'node:test';
+
+import { exportExercises } from '../../web/site/exercises.ts';
+import { inaccessible, SHOTS, trouble, wider } from './book.mjs';
+import { openSite, tabOf } from './site.mjs';
+
+const TIMEOUT = { timeout: 900_000 };
+const EXERCISES = exportExercises();
+
+let site;
+before(async () => {
+  site = await openSite();
+});
+after(() => site.close());
+
+/** Opens an editor, and drives it through what both browsers offer. */
+async function openEditor(tab, name, language, stepIndex = 0) {
+  const step = EXERCISES.find((exercise) => exercise.name === name).languages[language].steps[stepIndex];
+  const host = `lab-exercise[name="${name}"]${step.step ? `[step="${step.step}"]` : ''}`;
+  await tab.goto(site.root + step.page.replace(/md$/, 'html'));
+  await tab.until((at) => {
+    document.querySelector(at).closest('details')?.setAttribute('open', '');
+    document.querySelector(at).scrollIntoView();
+    return !!document.querySelector(`${at} .cm-editor`);
+  }, host);
+  await tab.run(
+    ([at, value]) => Object.assign(document.querySelector(at), { value }).dispatchEvent(new Event('change')),
+    [`${host} [aria-label=Language]`, language],
+  );
+  const verdict = async () => {
+    const report = `${host} .ex-report:not([data-state=busy])`;
+    await tab.until((at) => !!document.querySelector(at), report);
+    return tab.run((at) => document.querySelector(at).innerText, report);
+  };
+  /** The files arrive as they would from another tab. */
+  const check = async (files) => {
+    await tab.run(
+      ([at, exercise, texts]) => {
+        for (const [file, text] of Object.entries(texts)) {
+          const key = `course-answer/${exercise}/${file}`;
+          localStorage.setItem(key, text);
+          dispatchEvent(new StorageEvent('storage', { key }));
+        }
+        document.querySelector(`${at} .pg-primary`).click();
+      },
+      [host, name, files],
+    );
+    return verdict();
+  };
+  return { ...step, host, verdict, check };
+}
+
+function edited(files, pattern, replacement) {
+  const result = Object.fromEntries(
+    Object.entries(files).map(([name, text]) => [name, text.replace(pattern, replacement)]),
+  );
+  assert.notDeepEqual(result, files);
+  return result;
+}
+
+async function inChromium(context, options) {
+  const page = await site.chromium.page(options);
+  context.after(() => page.context().close());
+  page.setDefaultTimeout(120_000);
+  return page;
+}
+
+for (const browser of ['Chromium', 'Firefox']) {
+  describe(browser, () => {
+    let tab;
+    before(async () => {
+      tab = await site.openTab(browser);
+    });
+    after(() => tab.close());
+
+    for (const [name, language] of [
+      ['raft', 'typescript'],
+      ['two-clocks', 'python'],
+      ['two-clocks', 'c++'],
+    ]) {
+      test(`${name} in ${language} fails and then passes`, TIMEOUT, async () => {
+        const { check, starter, solution } = await openEditor(tab, name, language);
+        assert.match(await check(starter), /tests failed/);
+        assert.match(await check(solution), /^Passed/);
+      });
+    }
+
+    test('errors and endless loops are explained, and the next check works', TIMEOUT, async () => {
+      const { check, starter, solution } = await openEditor(tab, 'raft', 'typescript');
+      const onTimeout = (code) => check(edited(solution, 'onTimeout(): void {', `$& ${code}`));
+      assert.match(await onTimeout('1 +* 2;'), /SyntaxError.*\s+node\.ts:\d+: onTimeout/);
+      assert.match(await onTimeout('throw new Error("<b>oops</b>");'), /Error: <b>oops<\/b>\s+node\.ts:\d+: onTimeout/);
+      assert.match(await onTimeout('for (;;);'), /endless loop/);
+      assert.match(await check(starter), /tests failed/);
+    });
+  });
+}
+
+test('a C++ compile error names its line, and a crash its function', TIMEOUT, async (context) => {
+  const { check, solution } = await openEditor(tabOf(await inChromium(context)), 'raft', 'c++');
+  const inElection = (code) => check(edited(solution, 'start_election() {', `$& ${code}`));
+  assert.match(await inElection('missing();'), /node\.cpp:\d+:\d+: error: use of undeclared identifier 'missing'/);
+  assert.match(await inElection('std::vector<int>()[1] = 0;'), /out of bounds\s+in \S+start_election/);
+});
+
+// One exercise for each way of linking an answer.
+for (const { name } of new Map(EXERCISES.map((one) => [one.binding + one.links, one]).reverse()).values()) {
+  test(`the C++ starter of ${name} builds, and fails its tests`, TIMEOUT, async (context) => {
+    const page = await inChromium(context);
+    const editor = page.locator((await openEditor(tabOf(page), name, 'c++')).host);
+    await editor.getByRole('button', { name: /Download clang \(\d+ MB\)/ }).click();
+    assert.match(await editor.locator('.ex-report:has(strong)').innerText({ timeout: 0 }), /tests failed/);
+  });
+}
+
+test('typed work survives a reload, downloads, and returns after an undone reset', TIMEOUT, async (context) => {
+  const page = await inChromium(context);
+  const { host, starter, verdict } = await openEditor(tabOf(page), 'raft', 'typescript');
+  const press = (name) => page.locator(host).getByRole('button', { name }).click();
+  const code = page.locator(host).getByRole('textbox');
+  const downloaded = async () => {
+    const [download] = await Promise.all([page.waitForEvent('download'), press('Download')]);
+    assert.equal(download.suggestedFilename(), 'node.ts');
+    return readFileSync(await download.path(), 'utf8');
+  };
+  await code.press('Control+End');
+  await page.keyboard.type('// shortcuts? é');
+  for (const key of ['ArrowLeft', 'Control+Enter', 'Escape', 'Tab']) await page.keyboard.press(key);
+  assert.match(await verdict(), /tests failed/);
+  assert.equal(await page.locator(':focus').textContent(), 'Check');
+
+  await openEditor(tabOf(page), 'raft', 'typescript');
+  for (const name of ['Hint 1', 'Hint 2', 'Hint 3', 'Show a solution']) await press(name);
+  assert.equal(await code.getAttribute('aria-label'), 'node.ts (solution)');
+  page.once('dialog', (dialog) => dialog.accept());
+  await press('Reset');
+  assert.equal(await downloaded(), starter['node.ts']);
+  await code.press('Control+z');
+  assert.equal(await downloaded(), `${starter['node.ts']}// shortcuts? é`);
+});
+
+test("the reader's core drives a playground, and a check can be stopped", TIMEOUT, async (context) => {
+  const page = await inChromium(context);
+  const { host, verdict } = await openEditor(tabOf(page), 'raft', 'typescript', 4);
+  const editor = page.locator(host);
+  await editor.getByRole('button', { name: 'Check' }).evaluate((button) => [button.click(), button.click()]);
+  assert.equal(await verdict(), 'Stopped.');
+  await editor.getByRole('button', { name: 'Run in the playground' }).click();
+  await editor.getByRole('button', { name: 'Skip to the end' }).click();
+  assert.match(await editor.locator('lab-cluster').innerText(), /leader/i);
+});
+
+for (const [name, options] of Object.entries({ light: {}, dark: { scheme: 'dark' }, narrow: { size: [390, 800] } })) {
+  test(`a failure is shrunk and opens in an accessible playground: ${name}`, TIMEOUT, async (context) => {
+    const page = await inChromium(context, options);
+    const { host, check, starter } = await openEditor(tabOf(page), 'hand-out', 'typescript');
+    assert.match(await check(starter), /breaks one-holder\s+Seed \d+, shrunk/);
+    assert.match(await page.locator(`${host} lab-playground`).innerText(), /one-holder/);
+    await page.locator(host).getByRole('button', { name: 'Hint' }).click();
+    await page.locator(host).screenshot({ path: `${SHOTS}/editor-${name}.png` });
+    assert.deepEqual([...trouble(page), ...(await inaccessible(page)), ...(await wider(page))], []);
+  });
+}
+
+test('an editor that is not built yet says so, and appears once it is', TIMEOUT, async (context) => {
+  const page = await inChromium(context);
+  await page.route('**/hand-out.json', (route) => route.fulfill({ status: 404 }));
+  const opening = openEditor(tabOf(page), 'hand-out', 'typescript');
+  await page.getByText('This editor is not built yet').waitFor();
+  await page.unrouteAll();
+  const { host } = await opening;
+  assert.match(await page.locator(`${host} .cm-activeLine:visible`).innerText(), /onLease/);
+});

@@ -1,0 +1,24 @@
+// ./lab replay --open writes a page that needs no server.
+import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import { test } from 'node:test';
+import { pathToFileURL } from 'node:url';
+
+import { inaccessible, openAt, SHOTS } from './book.mjs';
+
+const FIGURE_8 = ['replay', 'consensus', '--stage', 'commit-by-counting', '--seed', '4'];
+const lab = (...words) => spawnSync('./lab', words, { encoding: 'utf8', maxBuffer: 1 << 26 });
+
+test('a native failure opens in the viewer, with its violation and its hash', async (context) => {
+  const { status, stdout, stderr } = lab(...FIGURE_8, '--open');
+  assert.equal(status, 1, stderr);
+  const browser = await openAt('file://', () => {});
+  context.after(() => browser.close());
+  const page = await browser.page();
+  await page.goto(pathToFileURL(/The run is in (.*)/.exec(stdout)[1]).href);
+  const shown = await page.locator('.pg-frame').innerText();
+  const [, violation, hash] = /^broken: (.*)[\s\S]*^trace hash (\w+)/m.exec(lab(...FIGURE_8).stdout);
+  await page.screenshot({ path: `${SHOTS}/replay.png` });
+  assert.ok(shown.includes(violation) && shown.includes(hash), shown);
+  assert.deepEqual([...page.seen.errors, ...(await inaccessible(page))], []);
+});

@@ -78,7 +78,7 @@ sim::Program judge(std::uint32_t judged, std::string flags) {
   sim::Program program = sim::program_of<System>();
   program.promises = {served};
   program.promises.insert(program.promises.end(), all_promises.begin(),
-                          all_promises.begin() + (judged - 1));
+                          all_promises.begin() + static_cast<int>(judged - 1));
   program.flags = std::move(flags);
   return program;
 }

@@ -1,0 +1,33 @@
+# Applies to every server.
+apiVersion: apps/v1
+kind: StatefulSet
+metadata: {name: any}
+spec:
+  # Bootstrap needs all peers. By default, the second pod would wait forever for the first to be ready.
+  podManagementPolicy: Parallel
+  template:
+    spec:
+      topologySpreadConstraints:
+        - topologyKey: kubernetes.io/hostname
+          maxSkew: 1
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector: {}
+          matchLabelKeys: [app]
+      containers:
+        - name: main
+          env:
+            - name: ORDINAL
+              valueFrom: {fieldRef: {fieldPath: "metadata.labels['apps.kubernetes.io/pod-index']"}}
+            - name: NAMESPACE
+              valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
+          # A probe's default Host header is the pod's IP address, which a node rejects.
+          startupProbe:
+            httpGet: {path: /health, port: http, httpHeaders: [{name: Host, value: localhost}]}
+            periodSeconds: 2
+            failureThreshold: 150 # allows five minutes to replay the log
+          livenessProbe:
+            httpGet: {path: /health, port: http, httpHeaders: [{name: Host, value: localhost}]}
+            timeoutSeconds: 5
+          readinessProbe:
+            httpGet: {path: /ready, port: http, httpHeaders: [{name: Host, value: localhost}]}
+            periodSeconds: 2

@@ -1,6 +1,19 @@
-lab_program(bench_consensus
-  SOURCES bench_consensus.cpp measure.cpp keys.cpp report.cpp nodes.cpp ours.cpp etcd.cpp base64.cpp
-  LINKS bench_rig)
+# Shared with bench/store.
+add_library(bench_clusters STATIC measure.cpp keys.cpp report.cpp nodes.cpp ours.cpp etcd.cpp base64.cpp)
+target_include_directories(bench_clusters PUBLIC .)
+target_compile_options(bench_clusters PRIVATE ${LAB_WARNINGS})
+target_link_libraries(bench_clusters PUBLIC bench_rig)
+
+# ./lab bench installs both libraries.
+find_library(NGHTTP2 nghttp2)
+find_path(PROTOZERO_HEADERS protozero/pbf_reader.hpp)
+if(NGHTTP2 AND PROTOZERO_HEADERS)
+  target_sources(bench_clusters PRIVATE grpc.cpp etcd_grpc.cpp)
+  target_link_libraries(bench_clusters PRIVATE ${NGHTTP2})
+  target_compile_definitions(bench_clusters PRIVATE WITH_GRPC)
+endif()
+
+lab_program(bench_consensus SOURCES bench_consensus.cpp LINKS bench_clusters)
 target_compile_definitions(bench_consensus PRIVATE NODE="$<TARGET_FILE:raft_node>")
 add_dependencies(bench_consensus raft_node)
 

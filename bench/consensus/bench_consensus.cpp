@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "etcd.hpp"
 #include "measure.hpp"
 #include "report.hpp"
 #include "rig/place.hpp"
@@ -23,12 +24,14 @@ struct ConsensusAsked : bench::Asked {
   std::vector<std::uint32_t> clients = {1, 64};
   std::vector<std::string> kinds = {"put", "get"};
   std::uint32_t operations = 0;
+  std::string etcd = bench::debian_etcd;
 };
 
-/// Ours first. The path of etcd is Debian's.
-std::vector<bench::System> all_systems() {
-  return {{{bench::our_name, NODE, ""}, bench::start_ours},
-          {{"etcd", "/usr/bin/etcd", "etcd-server"}, bench::start_etcd}};
+/// Ours first.
+std::vector<bench::System> all_systems(const ConsensusAsked& asked) {
+  std::vector<bench::System> systems = bench::etcd_systems(fs::absolute(asked.etcd));
+  systems.insert(systems.begin(), bench::System{{bench::our_name, NODE, ""}, bench::start_ours});
+  return systems;
 }
 
 struct Running {
@@ -64,7 +67,7 @@ std::vector<bench::Row> measure_cell(std::vector<Running>& all, const Cell& cell
 
 void run(const ConsensusAsked& asked) {
   const bench::Place place(asked.folder, "bench-consensus");
-  std::vector<bench::System> systems = all_systems();
+  std::vector<bench::System> systems = all_systems(asked);
   std::erase_if(systems, [&](const bench::System& system) {
     return !bench::is_to_run(system, asked.rivals);
   });
@@ -103,7 +106,10 @@ void add_flags(CLI::App& app, ConsensusAsked& asked) {
   app.add_option("--operations", asked.operations,
                  "In each round; by default as many as the system does in about a second")
       ->check(CLI::Range(1u, 1'000'000u));
-  bench::add_flags(app, asked, bench::rivals_among(all_systems()));
+  app.add_option("--etcd", asked.etcd, "The etcd program to compare with")
+      ->check(CLI::ExistingFile)
+      ->capture_default_str();
+  bench::add_flags(app, asked, bench::rivals_among(all_systems(asked)));
 }
 
 }  // namespace

@@ -38,6 +38,12 @@ class Client {
 
   /// Readable when an answer is there.
   virtual int descriptor() const = 0;
+
+  // With HTTP/2, consecutive clients may share a connection, and not every read yields a response.
+  // Call flush_connection() after sending, and receive only if has_response().
+  virtual void flush_connection() {}
+  virtual void read_connection() {}
+  virtual bool has_response() const { return true; }
 };
 
 /// Nodes that run; they end with this object.
@@ -66,6 +72,5 @@ struct System : Listed {
 };
 
 std::unique_ptr<Cluster> start_ours(const std::string& program, const Setting& setting);
-std::unique_ptr<Cluster> start_etcd(const std::string& program, const Setting& setting);
 
 }  // namespace bench

@@ -1,7 +1,8 @@
 // etcd, by the JSON of its own HTTP gateway: keys and values go as base64. Reads are linearizable
 // there unless asked for otherwise.
+#include "etcd.hpp"
+
 #include "base64.hpp"
-#include "nodes.hpp"
 
 namespace bench {
 
@@ -54,46 +55,52 @@ class EtcdClient : public Client {
   std::string body_;
 };
 
-class Etcd : public Nodes {
- public:
-  Etcd(const std::string& program, const Setting& setting) : Nodes(setting) {
-    std::string peers;
-    for (std::size_t i = 0; i < ports().size(); ++i) {
-      peers += (i == 0 ? "" : ",") + name_of(i) + "=" + url_of(ports()[i].peers);
-    }
-    for (std::size_t i = 0; i < ports().size(); ++i) {
-      const std::string for_clients = url_of(ports()[i].clients);
-      const std::string for_peers = url_of(ports()[i].peers);
-      start(name_of(i),
-            {program, "--name", name_of(i), "--data-dir", setting.folder + "/" + name_of(i),
-             "--listen-client-urls", for_clients, "--advertise-client-urls", for_clients,
-             "--listen-peer-urls", for_peers, "--initial-advertise-peer-urls", for_peers,
-             "--initial-cluster", peers, "--initial-cluster-state", "new"});
-    }
-    wait_for_all();
-  }
-
- private:
-  static std::string name_of(std::size_t place) { return "etcd-" + std::to_string(place + 1); }
-  static std::string url_of(std::uint16_t port) {
-    return "http://127.0.0.1:" + std::to_string(port);
-  }
-
-  bool leads(HttpConnection& node) const override {
-    const std::string_view status = node.ask("POST", "/v3/maintenance/status", "{}").body;
-    const std::string_view leader = member(status, R"("leader":")");
-    return !leader.empty() && leader == member(status, R"("member_id":")");
-  }
-
-  std::unique_ptr<Client> client_of(std::uint16_t port) const override {
-    return std::make_unique<EtcdClient>(port);
-  }
-};
-
-}  // namespace
+std::string name_of(std::size_t place) { return "etcd-" + std::to_string(place + 1); }
+std::string url_of(std::uint16_t port) { return "http://127.0.0.1:" + std::to_string(port); }
 
 std::unique_ptr<Cluster> start_etcd(const std::string& program, const Setting& setting) {
   return std::make_unique<Etcd>(program, setting);
+}
+
+}  // namespace
+
+Etcd::Etcd(const std::string& program, const Setting& setting) : Nodes(setting) {
+  std::string peers;
+  for (std::size_t i = 0; i < ports().size(); ++i) {
+    peers += (i == 0 ? "" : ",") + name_of(i) + "=" + url_of(ports()[i].peers);
+  }
+  for (std::size_t i = 0; i < ports().size(); ++i) {
+    const std::string for_clients = url_of(ports()[i].clients);
+    const std::string for_peers = url_of(ports()[i].peers);
+    start(name_of(i),
+          {program, "--name", name_of(i), "--data-dir", setting.folder + "/" + name_of(i),
+           "--listen-client-urls", for_clients, "--advertise-client-urls", for_clients,
+           "--listen-peer-urls", for_peers, "--initial-advertise-peer-urls", for_peers,
+           "--initial-cluster", peers, "--initial-cluster-state", "new"});
+  }
+  wait_for_all();
+}
+
+bool Etcd::leads(HttpConnection& node) const {
+  const std::string_view status = node.ask("POST", "/v3/maintenance/status", "{}").body;
+  const std::string_view leader = member(status, R"("leader":")");
+  return !leader.empty() && leader == member(status, R"("member_id":")");
+}
+
+std::unique_ptr<Client> Etcd::client_of(std::uint16_t port) const {
+  return std::make_unique<EtcdClient>(port);
+}
+
+std::vector<System> etcd_systems(const std::string& program) {
+  const System json{{"etcd", program, "etcd-server"}, start_etcd};
+#ifdef WITH_GRPC
+  return {{{"etcd-grpc", program, json.package}, start_etcd_grpc},
+          {{"etcd-mux", program, json.package}, start_etcd_mux},
+          json};
+#else
+  const std::string libraries = "libnghttp2-dev libprotozero-dev";
+  return {{{"etcd-grpc", "", libraries}, nullptr}, {{"etcd-mux", "", libraries}, nullptr}, json};
+#endif
 }
 
 }  // namespace bench

@@ -26,7 +26,11 @@ class Run {
       : cluster_(cluster), keys_(keys), load_(load) {
     keys.make_for(load.clients);
     for (std::unique_ptr<Client>& client : cluster.clients(load.clients)) {
-      poller_.add(client->descriptor());
+      if (clients_.empty() || clients_.back().client->descriptor() != client->descriptor()) {
+        poller_.add(client->descriptor());
+        connections_.emplace_back();
+      }
+      connections_.back().push_back(static_cast<std::uint32_t>(clients_.size()));
       clients_.push_back({std::move(client), nullptr, {}});
     }
   }
@@ -94,9 +98,16 @@ class Run {
     for (std::uint32_t i = 0; i < load_.clients; ++i) {
       if (begin(kind, clients_[i], next(i))) ++busy;
     }
+    for (const Asking& asking : clients_) asking.client->flush_connection();
     while (busy > 0) {
-      for (const std::uint32_t i : poller_.wait()) {
-        if (end(kind, clients_[i]) && !begin(kind, clients_[i], next(i))) --busy;
+      for (const std::uint32_t readable : poller_.wait()) {
+        Client& first = *clients_[connections_[readable].front()].client;
+        first.read_connection();
+        for (const std::uint32_t i : connections_[readable]) {
+          if (!clients_[i].client->has_response()) continue;
+          if (end(kind, clients_[i]) && !begin(kind, clients_[i], next(i))) --busy;
+        }
+        first.flush_connection();
       }
     }
   }
@@ -147,6 +158,7 @@ class Run {
   const Load load_;
   Poller poller_;
   std::vector<Asking> clients_;
+  std::vector<std::vector<std::uint32_t>> connections_;  // the indexes of each one's clients
   std::uint32_t asked_again_ = 0;
   Times times_;
 };

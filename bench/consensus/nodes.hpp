@@ -40,9 +40,9 @@ class Nodes : public Cluster {
   virtual bool leads(HttpConnection& node) const = 0;
   virtual std::unique_ptr<Client> client_of(std::uint16_t port) const = 0;
 
- private:
   std::uint16_t leaders_port() const;
 
+ private:
   std::string folder_;
   std::vector<Ports> ports_;
   std::vector<std::unique_ptr<Server>> servers_;

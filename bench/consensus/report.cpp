@@ -26,8 +26,8 @@ struct Aim {
 
 constexpr std::array aims = {
     Aim{{3, 1, Kind::put}, 2'500, 0},
-    Aim{{3, 64, Kind::put}, 45'000, 8},
-    Aim{{3, 64, Kind::get}, 50'000, 8},
+    Aim{{3, 64, Kind::put}, 45'000, 3},
+    Aim{{3, 64, Kind::get}, 50'000, 3},
 };
 
 bool is_for(const Aim& aim, const Cell& cell) {

@@ -75,6 +75,11 @@ std::string_view Stream::bytes(std::size_t count) {
   return text;
 }
 
+std::string_view Stream::some() {
+  if (begin_ == buffer_.size()) receive();
+  return bytes(buffer_.size() - begin_);
+}
+
 void Stream::receive() {
   buffer_.erase(0, begin_);
   begin_ = 0;

@@ -34,6 +34,9 @@ class Stream {
   /// The next `count` bytes; good until the next call. Throws Wrong.
   std::string_view bytes(std::size_t count);
 
+  /// Whatever has arrived, at least one byte; valid until the next call. Throws Wrong.
+  std::string_view some();
+
  private:
   void receive();
 

@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "etcd.hpp"
 #include "levels.hpp"
 #include "measure.hpp"
 #include "new_disk.hpp"
@@ -28,12 +29,12 @@ constexpr std::uint32_t nodes = 3;
 struct StoreAsked : bench::Asked {
   std::uint32_t clients = 64;
   std::uint32_t operations = 0;
+  std::string etcd = bench::debian_etcd;
   std::uint32_t pairs = 30;
   std::uint32_t new_disk_keys = 100'000;
 };
 
 const bench::Listed our_store{bench::our_name, NODE, ""};
-const bench::Listed etcd{"etcd", "/usr/bin/etcd", "etcd-server"};
 
 struct Running {
   std::string name;
@@ -47,8 +48,7 @@ bench::Setting setting_of(const bench::Place& place, const std::string& name) {
   return {folder, nodes};
 }
 
-/// How many times etcd it shall do.
-double aim_of(Kind kind) { return kind == Kind::put ? 5 : 8; }
+constexpr double target_ratio = 3;  // to the fastest interface of etcd
 
 bench::Table measure_kind(std::vector<Running>& all, Kind kind, const StoreAsked& asked) {
   const Cell cell{nodes, asked.clients, kind};
@@ -70,10 +70,11 @@ void run(const StoreAsked& asked) {
   bench::Store store(our_store.program, setting_of(place, our_store.name));
   std::vector<Running> all;
   all.push_back({our_store.name, &store, {}});
-  std::unique_ptr<bench::Cluster> rival;
-  if (bench::is_to_run(etcd, asked.rivals)) {
-    rival = bench::start_etcd(etcd.program, setting_of(place, etcd.name));
-    all.push_back({etcd.name, rival.get(), {}});
+  std::vector<std::unique_ptr<bench::Cluster>> rivals;
+  for (const bench::System& etcd : bench::etcd_systems(fs::absolute(asked.etcd))) {
+    if (!bench::is_to_run(etcd, asked.rivals)) continue;
+    rivals.push_back(etcd.start(etcd.program, setting_of(place, etcd.name)));
+    all.push_back({etcd.name, rivals.back().get(), {}});
   }
 
   bench::show_legend(asked.rounds);
@@ -81,13 +82,13 @@ void run(const StoreAsked& asked) {
   for (const Kind kind : {Kind::put, Kind::get}) {
     tables.push_back(measure_kind(all, kind, asked));
     const bench::Standing standing = bench::show(bench::columns(), tables.back());
-    if (rival) {
-      bench::show_aim(fmt::format("{:.0f} times etcd", aim_of(kind)),
-                      standing.ratio >= aim_of(kind));
+    if (!rivals.empty()) {
+      bench::show_aim(fmt::format("{:.0f} times etcd", target_ratio),
+                      standing.ratio >= target_ratio);
     }
     fmt::print("\n");
   }
-  rival.reset();
+  rivals.clear();
   bench::show_levels(store, asked.pairs);
   bench::show_new_disk(our_store.program, setting_of(place, "new-disk"), asked.new_disk_keys);
   if (!asked.json.empty()) bench::write_json(asked.json, disk, bench::columns(), tables);
@@ -107,7 +108,10 @@ void add_flags(CLI::App& app, StoreAsked& asked) {
                  "Keys of 1 kB that are stored before a disk is replaced")
       ->check(CLI::Range(1u, 200'000u))
       ->capture_default_str();
-  bench::add_flags(app, asked, {etcd.name});
+  app.add_option("--etcd", asked.etcd, "The etcd program to compare with")
+      ->check(CLI::ExistingFile)
+      ->capture_default_str();
+  bench::add_flags(app, asked, bench::rivals_among(bench::etcd_systems(asked.etcd)));
 }
 
 }  // namespace

@@ -52,7 +52,8 @@ def mypy(paths: set[Path]) -> Iterator[str]:
     flags = ["--strict", "--follow-imports=silent", "--allow-untyped-calls", "--scripts-are-modules"]
     for directory in sorted({path.parent for path in chosen}):
         group = [path for path in chosen if path.parent == directory]
-        yield findings_of(PYTHON_TOOLS / "mypy", *flags, "--cache-dir", ROOT / ".lab/mypy", *group)
+        libraries = [f"--python-executable={ROOT}/.lab/engines/bin/python"] if directory.name == "engines" else []
+        yield findings_of(PYTHON_TOOLS / "mypy", *flags, *libraries, "--cache-dir", ROOT / ".lab/mypy", *group)
 
 
 def tsc(paths: set[Path]) -> Iterator[str]:

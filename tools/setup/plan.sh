@@ -4,11 +4,14 @@
 
 downloads='Then, into this folder only: mdBook and Node (75 MB) from PyPI, Mermaid from npm.'
 downloads_of_tests='Then, into this folder only: schemathesis, mypy and ruff (45 MB) from PyPI.'
+downloads_of_engines='Then, into this folder only: nats-py, aiohttp and msgspec from PyPI.'
 
 services_of_queues='Debian starts beanstalkd, Redis and RabbitMQ as services once they are installed. The bench does
 not use those: sudo systemctl disable --now beanstalkd redis-server rabbitmq-server ends them.'
 service_of_etcd='Debian starts etcd as a service once it is installed. The bench does not use that one:
 sudo systemctl disable --now etcd ends it.'
+service_of_nats='Debian may start NATS as a service once it is installed. The course does not use that service:
+sudo systemctl disable --now nats-server stops it.'
 service_of_nginx='Debian starts nginx on port 80 once it is installed. The tests do not use that service:
 sudo systemctl disable --now nginx stops it.'
 
@@ -90,9 +93,11 @@ ROWS
   show_plan "$rows" "$packages"
   case " $* " in *" book "*) say "$downloads" ;; esac
   case " $* " in *" api "*) say "$downloads_of_tests" ;; esac
+  case " $* " in *" nats "*) say "$downloads_of_engines" ;; esac
   case $packages in
     *beanstalkd* | *redis-server* | *rabbitmq-server*) say "$services_of_queues" ;;
     *etcd-server*) say "$service_of_etcd" ;;
+    *nats-server*) say "$service_of_nats" ;;
     *nginx*) say "$service_of_nginx" ;;
   esac
   ask "Install them?" || fail "nothing was installed." "Run the command again when you are ready."

@@ -12,17 +12,17 @@ configures_only() { # what is built depends on the exercise
 }
 
 is_set_up() { # is_set_up COMMAND ARGUMENTS...
-  local sets
+  local sets name
   sets=$(sets_of "$@" | tr '\n' ' ')
   [ -z "$(missing_rows $sets)" ] || return 1
   case " $sets" in *' book '*) has_python_tools && has_npm "$(npm_of "$@")" || return 1 ;; esac
-  case " $sets" in *' api '*) has_test_tools || return 1 ;; esac
+  for name in $(environments_of $sets); do has_environment "$name" || return 1; done
   if configures_only "$@"; then [ -f "$LAB_BUILD/build.ninja" ]; return; fi
   [ "$1" = exercise ] || nothing_to_build $(targets_of "$@")
 }
 
 set_up() { # set_up COMMAND ARGUMENTS...
-  local sets
+  local sets name
   sets=$(sets_of "$@" | tr '\n' ' ')
   lock_setup
   plan_packages $sets
@@ -34,15 +34,9 @@ set_up() { # set_up COMMAND ARGUMENTS...
       ensure_npm "$(npm_of "$@")"
       ;;
   esac
-  case " $sets" in
-    *' api '*)
-      install_packages api
-      use_system_certificates
-      ensure_test_tools
-      ;;
-  esac
   [ "$1" != up ] || nothing_to_build $(targets_of "$@") || serve_book_early "$@"
   install_packages $sets
+  for name in $(environments_of $sets); do ensure_environment "$name"; done
   if configures_only "$@"; then
     configure
   elif [ "$1" != exercise ]; then

@@ -3,9 +3,13 @@
 
 sets_of_part() { # sets_of_part PART of ./lab test
   case ${1%%:*} in
-    style | tidy) echo build unit style ;;
-    lint) echo build unit style book api ;;
-    bench) echo build unit queues etcd chats ;;
+    style) echo build unit style ;;
+    tidy) echo build unit style grpc ;;
+    lint) echo build unit style book api nats grpc ;;
+    bench) echo build unit queues etcd grpc chats ;;
+    engines) echo build exercise nats etcd ;;
+    kubernetes) echo build exercise etcd kubernetes ;;
+    book) echo build book nats etcd ;;
     unit | seeds | programs | slow) echo build unit exercise clang ;;
     debian) echo build debian ;;
     exercises) echo build unit exercise book ;; # the book's Node runs the cores in TypeScript
@@ -82,7 +86,7 @@ sets_of() {
     bench)
       case ${1:-} in
         queue) echo build unit queues ;;
-        store | consensus) echo build unit etcd ;;
+        store | consensus) echo build unit etcd grpc ;;
         chat) echo build unit chats ;;
         *) echo build unit ;;
       esac

@@ -90,26 +90,32 @@ ensure_python_tools() {
   set_stamp python "$key"
 }
 
-# An environment of its own: a reader of the book never waits for it.
-has_test_tools() {
-  local python
-  find_python
-  stamp_is tests "$(key_of_wheels requirements-tests.txt)" && [ -x "$LAB_HOME/tests/bin/mypy" ]
+# The tests and the engines each have their own environment, so a reader of the book never waits for them.
+environments_of() { # environments_of SET...
+  case " $* " in *' api '*) echo tests ;; esac
+  case " $* " in *' nats '*) echo engines ;; esac
 }
 
-ensure_test_tools() {
-  local python key
-  ! has_test_tools || return 0
+has_environment() { # has_environment NAME
+  local python
   find_python
-  key=$(key_of_wheels requirements-tests.txt)
-  step "Making .lab/tests" make_environment "$LAB_HOME/tests" ||
-    fail "the Python environment of the tests could not be made." \
+  stamp_is "$1" "$(key_of_wheels "requirements-$1.txt")" && [ -x "$LAB_HOME/$1/bin/python" ]
+}
+
+ensure_environment() { # ensure_environment NAME
+  local python key
+  ! has_environment "$1" || return 0
+  find_python
+  key=$(key_of_wheels "requirements-$1.txt")
+  rm -f "$LAB_HOME/stamp/$1"
+  use_system_certificates
+  step "Making .lab/$1" make_environment "$LAB_HOME/$1" ||
+    fail "the Python environment of the $1 could not be made." \
       "Run ./lab doctor to check that python3-venv is installed."
-  step "Fetching schemathesis and mypy" fetch_wheels tests requirements-tests.txt ||
-    fail "schemathesis and mypy could not be fetched." \
-      "They come from PyPI once; the network is needed for it." \
-      "Check the network, then run the command again."
-  set_stamp tests "$key"
+  step "Fetching the Python packages of the $1" fetch_wheels "$1" "requirements-$1.txt" ||
+    fail "the Python packages of the $1 could not be fetched." \
+      "They are downloaded from PyPI once. Check the network, then run the command again."
+  set_stamp "$1" "$key"
 }
 
 npm_ci() { (cd "$LAB_ROOT" && npm ci --ignore-scripts --no-audit --no-fund --loglevel=error "$@"); }

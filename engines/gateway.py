@@ -1,0 +1,144 @@
+"""What both NATS adapters share: flags, the connection to the cluster, error responses and health checks."""
+
+import argparse
+import json
+import logging
+import re
+import sys
+from collections.abc import AsyncIterator, Iterable
+from http import HTTPStatus
+
+from aiohttp import web
+from aiohttp.typedefs import Handler
+from nats.aio.client import Client
+from nats.errors import Error as NatsError
+from nats.js.api import StreamInfo
+
+REPLICAS = 3
+DUPLICATE_WINDOW_S = 3600
+TIMEOUT_S = 2  # of one request to NATS
+UNAVAILABLE = (NatsError, TimeoutError)
+
+log = logging.getLogger("gateway")
+connection = Client()
+jetstream = connection.jetstream(timeout=TIMEOUT_S)
+
+
+class Problem(Exception):
+    """An error response in the format of the course's own servers."""
+
+    def __init__(self, status: int, reason: str, detail: str, outcome: str = "not_done") -> None:
+        super().__init__(detail)
+        self.status = status
+        self.reason = reason
+        self.outcome = outcome
+
+    def response(self) -> web.Response:
+        body = {"type": "about:blank", "title": HTTPStatus(self.status).phrase, "status": self.status}
+        body |= {"detail": str(self), "reason": self.reason, "outcome": self.outcome}
+        headers = {"Retry-After": "1"} if self.status in (429, 503) else {}
+        return web.Response(
+            status=self.status, text=json.dumps(body) + "\n", content_type="application/problem+json", headers=headers
+        )
+
+
+def outage(error: Exception) -> str:
+    return f"NATS is unavailable ({error}). It needs two nodes to elect a leader, and all three to add a queue or room."
+
+
+def unsupported(what: str, advice: str = "Run without --engine to use it.") -> Problem:
+    return Problem(501, "unsupported", f"The NATS engine does not support {what}. Nothing was changed. {advice}")
+
+
+def unsupported_route(method: str, path: str, what: str) -> web.RouteDef:
+    async def reject(_: web.Request) -> web.Response:
+        raise unsupported(what)
+
+    return web.route(method, path, reject)
+
+
+async def stream_info(stream: str) -> StreamInfo:
+    """A replica responds if the stream has no leader, but its state may be stale."""
+    info = await jetstream.stream_info(stream)
+    if not (info.cluster and info.cluster.leader):
+        raise NatsError("the stream has no leader")
+    return info
+
+
+def check_origin(request: web.Request) -> None:
+    """Keeps other websites from using the gateway through the reader's browser."""
+    host = request.headers.get("Host", "")
+    if not re.fullmatch(r"(127\.0\.0\.1|localhost)(:\d+)?", host):
+        raise Problem(421, "bad_request", "The Host header must be 127.0.0.1 or localhost.")
+    if request.headers.get("Origin") not in (None, f"http://{host}", f"https://{host}"):
+        raise Problem(403, "bad_request", "The Origin header does not match the Host header.")
+
+
+@web.middleware
+async def report_errors(request: web.Request, handler: Handler) -> web.StreamResponse:
+    try:
+        check_origin(request)
+        return await handler(request)
+    except Problem as problem:
+        return problem.response()
+    except web.HTTPClientError as error:
+        response = Problem(error.status, "bad_request", f"{error.text}. See engines/README.md.").response()
+        if "Allow" in error.headers:
+            response.headers["Allow"] = error.headers["Allow"]
+        return response
+    except UNAVAILABLE as error:
+        detail = outage(error)
+        if request.method == "GET":
+            return Problem(503, "no_broker", detail).response()
+        return Problem(503, "unknown", f"{detail} The request may still take effect.", "unknown").response()
+
+
+async def health(_: web.Request) -> web.Response:
+    return web.json_response({"status": "ok"})
+
+
+async def ready(_: web.Request) -> web.Response:
+    await jetstream.account_info()  # only the cluster's leader responds
+    return web.json_response({"status": "ready"})
+
+
+def parse_flags(description: str | None) -> argparse.Namespace:
+    flags = argparse.ArgumentParser(description=description)
+    flags.add_argument("--port", type=int, required=True, help="listen on this port of 127.0.0.1")
+    flags.add_argument("--nats", nargs="+", required=True, metavar="HOST:PORT", help="the NATS nodes")
+    return flags.parse_args()
+
+
+def serve(description: str | None, routes: Iterable[web.RouteDef]) -> None:
+    """Waits for a NATS node, then serves until SIGINT or SIGTERM."""
+    flags = parse_flags(description)
+
+    async def warn(error: Exception) -> None:
+        log.warning("warning: connection to NATS: %s", error)
+
+    async def connected(_: web.Application) -> AsyncIterator[None]:
+        await connection.connect(
+            [f"nats://{node}" for node in flags.nats],
+            error_cb=warn,
+            max_reconnect_attempts=-1,
+            reconnect_time_wait=1,
+            ping_interval=2,  # a paused node keeps its connections open
+        )
+        yield
+        await connection.close()
+
+    logging.basicConfig(level=logging.INFO, format="%(asctime)s.%(msecs)03d  %(message)s", datefmt="%H:%M:%S")
+    app = web.Application(middlewares=[report_errors])
+    app.add_routes([web.get("/health", health), web.get("/ready", ready), *routes])
+    app.cleanup_ctx.append(connected)
+    try:
+        web.run_app(
+            app,
+            host="127.0.0.1",
+            port=flags.port,
+            access_log=None,
+            shutdown_timeout=1,
+            print=lambda _: log.info("listening on http://127.0.0.1:%d", flags.port),
+        )
+    except (OSError, OverflowError, NatsError) as error:
+        sys.exit(f"cannot start: {error}. Check --port and --nats.")

@@ -33,7 +33,8 @@ async function openEditor(tab, name, language, stepIndex = 0) {
   const verdict = async () => {
     const report = `${host} .ex-report:not([data-state=busy])`;
     await tab.until((at) => !!document.querySelector(at), report);
-    return tab.run((at) => document.querySelector(at).innerText, report);
+    const lines = (at) => [...document.querySelectorAll(`${at} :is(p, strong, pre)`)].map((part) => part.textContent);
+    return (await tab.run(lines, report)).join('\n');
   };
   /** The files arrive as they would from another tab. */
   const check = async (files) => {

@@ -71,7 +71,8 @@ function includesOf(source: string): string[] {
 
 /** Everything that links a C++ answer the way lab_answer() does. */
 function publishCppBuild({ harness, binding, links }: Exported): CppBuild {
-  const includes = includesOf(binding);
+  const [reference, ...others] = includesOf(binding);
+  const includes = [...others, reference]; // the reference answer must not hide the shipped core's headers
   const objects = [...links, `exercise_${harness}`].flatMap(objectsOf).filter((path) => !path.includes("no_answer"));
   const headers = globSync(["lib/{core,wire,check,child,sim,system}", ...includes].map((folder) => `${folder}/*.hpp`));
   const archive = [basename(dirname(binding)), ...links].join("-");

@@ -225,7 +225,7 @@ class InPython(TestCase):
         self.assertIn("./lab replay queue --mine worker-dies --seed 42", said)
         simulator, promises, first, last = simulate.call_args_list[0].args[:4]
         self.assertEqual(simulator[1:3], ["--core", self.core])
-        self.assertEqual((promises, first, last), (3, 0, 199))
+        self.assertEqual((promises, first, last), (3, 0, 99))
 
     def test_the_programs_of_lab_get_the_command(self):
         for program, path, flags in [("sim", "exercises/exercise_queue", ["--mine", "worker-dies", "--promises", "3"]),

@@ -20,7 +20,9 @@ MAX_ATTEMPTS = 5
 MAX_LENGTH = 100_000
 MAX_QUEUES = 100
 MAX_LEASES = 1000  # per queue
-PULL_S = 1  # a pull is lost when the leader changes, so a long wait consists of short ones
+# A pull is lost when the leader changes, so a long wait consists of short ones. Their length divides no lease or
+# backoff, because NATS 2.9 has miscounted attempts when a pull expired together with one.
+PULL_S = 0.77
 
 
 def stream_of(queue: str) -> str:

@@ -29,7 +29,7 @@ class QueueOnNats(NatsTest):
         return json.loads(self.post("tasks", {"payload": key, "idempotency_key": key})[1])["ids"][0]
 
     def lease(self):
-        body = {"worker": "ann", "wait_ms": 2000}
+        body = {"worker": "ann", "wait_ms": 30_000}
         return wait_for(lambda: json.loads(self.post("leases", body)[1])["tasks"], "a task")[0]
 
     def end(self, task, verb):

@@ -1,0 +1,219 @@
+// <lab-cluster>: a map of a cluster with its messages in flight, beside a table of what each member stores.
+import { keep, make, Part, setAttribute, setText } from './part.js';
+
+/** @import { Place } from './layout.js' */
+
+/**
+ * @typedef {'accent' | 'good' | 'warning' | 'bad' | 'quiet'} Tone a color; the text must say the same
+ *
+ * @typedef {object} Member
+ * @property {string} id
+ * @property {string} title
+ * @property {Place} place
+ * @property {boolean} [isClient]
+ * @property {string} [role] "leader"
+ * @property {string} [note] "term 3"
+ * @property {Tone} [tone]
+ * @property {string} [fault] "crashed"; replaces the role
+ * @property {number} [timer] the fraction of its timeout that remains
+ *
+ * @typedef {{from: string, to: string, isBroken?: boolean}} Link
+ *
+ * @typedef {object} Packet
+ * @property {string} id
+ * @property {string} from
+ * @property {string} to
+ * @property {number} at the fraction of the link that it has crossed
+ * @property {string} label not drawn if the tone is `quiet`
+ * @property {Tone} tone
+ * @property {boolean} [isLost]
+ *
+ * @typedef {object} Chip a log entry, a value, a task or a message
+ * @property {string} text
+ * @property {string} [note]
+ * @property {Tone} [tone]
+ * @property {number} [series] instead of a tone: equal numbers get the same color
+ * @property {string} [pending] "not committed": read aloud, and drawn as a dashed outline
+ *
+ * @typedef {{title: string, isStale?: boolean, cells: Chip[][]}} Row
+ * @typedef {{caption: string, columns?: string[], rows: Row[]}} Table
+ *
+ * @typedef {object} ClusterState
+ * @property {Member[]} members
+ * @property {Link[]} links
+ * @property {Table} table
+ * @property {Packet[]} [packets]
+ * @property {string} [selected] if given, members and packets are buttons that dispatch `lab-select` with their id
+ * @property {boolean} [isMoving] takes the packets out of the tab order
+ */
+
+const SERIES_COLORS = 5;
+const NODE_RADIUS_PX = 44;
+const LANE_OFFSET_PX = 9;
+
+/**
+ * @template {keyof SVGElementTagNameMap} Tag
+ * @param {Tag} tag
+ */
+export const makeSvg = (tag) => document.createElementNS('http://www.w3.org/2000/svg', tag);
+
+export const percent = (/** @type {number} */ fraction) => `${(100 * fraction).toFixed(2)}%`;
+
+export class LabCluster extends Part {
+  #links = makeSvg('svg');
+  #members = make('div');
+  #packets = make('div');
+  #map = make('div', 'lab-map', this.#links, this.#members, this.#packets);
+  #caption = make('caption');
+  #head = make('tr');
+  #body = make('tbody');
+  #size = { width: 1, height: 1 };
+  #drawnTable = '';
+
+  build() {
+    this.#links.setAttribute('aria-hidden', 'true');
+    const table = make('table', '', this.#caption, make('thead', '', this.#head), this.#body);
+    this.append(make('div', 'lab-panes', this.#map, make('div', 'lab-contents', table)));
+    new ResizeObserver(([{ contentRect }]) => {
+      this.#size = contentRect;
+      this.draw(this.state);
+    }).observe(this.#map);
+    this.#map.addEventListener('click', (event) => this.#select(event));
+    this.#packets.addEventListener('pointerdown', (event) => this.#select(event)); // it moves before a click ends
+  }
+
+  /** @param {Event} event */
+  #select({ target }) {
+    const detail = /** @type {Element} */ (target).closest('button')?.dataset.key;
+    if (detail) this.dispatchEvent(new CustomEvent('lab-select', { detail, bubbles: true }));
+  }
+
+  /** @param {ClusterState} state */
+  draw({ members, links, table, packets = [], selected, isMoving }) {
+    const byId = new Map(members.map((member) => [member.id, member]));
+    const member = (/** @type {string} */ id) => /** @type {Member} */ (byId.get(id));
+    const tag = selected === undefined ? 'div' : 'button';
+    /** @type {(element: Element, id: string) => void} */
+    const press = (element, id) => setAttribute(element, 'aria-pressed', selected && String(id === selected));
+    const clients = members.filter(({ isClient }) => isClient).length;
+    this.#map.style.setProperty('--lab-clients', String(clients));
+    keep(
+      this.#links,
+      links,
+      ({ from, to }) => `${from} ${to}`,
+      () => makeSvg('line'),
+      (line, link) => {
+        drawLink(line, member(link.from).place, member(link.to).place);
+        setAttribute(line, 'class', link.isBroken ? 'lab-broken' : undefined);
+      },
+    );
+    keep(
+      this.#members,
+      members,
+      ({ id }) => id,
+      () => makeMember(tag),
+      (element, one) => {
+        drawMember(element, one);
+        press(element, one.id);
+      },
+    );
+    keep(
+      this.#packets,
+      packets,
+      ({ id }) => id,
+      () => make(tag, 'lab-packet', make('span')),
+      (element, packet) => {
+        this.#drawPacket(element, packet, member(packet.from), member(packet.to));
+        setAttribute(element, 'tabindex', isMoving || packet.isLost ? '-1' : undefined);
+        press(element, packet.id);
+      },
+    );
+    this.#drawTable(table);
+  }
+
+  /**
+   * A packet travels from edge to edge, and keeps to the right so that replies pass requests.
+   * @param {HTMLElement} element
+   * @param {Packet} packet
+   * @param {Member} from
+   * @param {Member} to
+   */
+  #drawPacket(element, { at, label, tone, isLost }, from, to) {
+    const { width, height } = this.#size;
+    const [dx, dy] = [(to.place.x - from.place.x) * width, (to.place.y - from.place.y) * height];
+    const length = Math.hypot(dx, dy) || 1;
+    const margin = Math.min(NODE_RADIUS_PX / length, 0.4);
+    const along = margin + at * (1 - 2 * margin);
+    element.style.left = percent(from.place.x + (dx * along - (dy / length) * LANE_OFFSET_PX) / width);
+    element.style.top = percent(from.place.y + (dy * along + (dx / length) * LANE_OFFSET_PX) / height);
+    element.style.setProperty('--lab-heading', `${Math.atan2(dy, dx).toFixed(2)}rad`);
+    setAttribute(element, 'data-tone', isLost && tone !== 'quiet' ? 'bad' : tone);
+    element.classList.toggle('lab-lost', isLost === true);
+    element.classList.toggle('lab-below', dx > 0);
+    setAttribute(element, 'title', `${label} from ${from.title} to ${to.title}${isLost ? ', lost' : ''}`);
+    setAttribute(element, 'aria-label', element.localName === 'button' ? element.title : undefined);
+    setText(element.children[0], tone === 'quiet' ? '' : label);
+  }
+
+  /** @param {Table} table */
+  #drawTable(table) {
+    const json = JSON.stringify(table);
+    if (json === this.#drawnTable) return;
+    this.#drawnTable = json;
+    const { caption, columns = [], rows } = table;
+    setText(this.#caption, caption);
+    this.#head.hidden = columns.length === 0;
+    this.#head.replaceChildren(make('td'), ...columns.map((title) => makeHeader('col', title)));
+    this.#body.classList.toggle('lab-aligned', columns.length > 0);
+    this.#body.replaceChildren(...rows.map(makeRow));
+  }
+}
+
+/** @type {(line: Element, from: Place, to: Place) => void} */
+function drawLink(line, from, to) {
+  for (const [name, value] of Object.entries({ x1: from.x, y1: from.y, x2: to.x, y2: to.y })) {
+    setAttribute(line, name, percent(value));
+  }
+}
+
+/** @param {'div' | 'button'} tag */
+function makeMember(tag) {
+  const label = make('span', 'lab-label', make('b'), ' ', make('span'));
+  return make(tag, 'lab-member', make('span', 'lab-title'), ' ', label);
+}
+
+/** @type {(element: HTMLElement, member: Member) => void} */
+function drawMember(element, { title, place, isClient = false, role, note, tone, fault, timer }) {
+  const [name, label] = element.children;
+  element.style.left = percent(place.x);
+  element.style.top = percent(place.y);
+  element.style.setProperty('--lab-timer', fault ? '0' : Math.max(0, timer ?? 0).toFixed(3));
+  element.classList.toggle('lab-above', !isClient && place.y < 0.4); // clear of the links
+  element.classList.toggle('lab-client', isClient);
+  element.classList.toggle('lab-faulty', fault !== undefined);
+  setAttribute(element, 'data-tone', fault ? 'bad' : tone);
+  setText(name, title);
+  setText(label.children[0], fault ?? role);
+  setText(label.children[1], note);
+}
+
+/** @type {(scope: string, title: string) => HTMLElement} */
+const makeHeader = (scope, title) => Object.assign(make('th', '', title), { scope });
+
+/** @param {Row} row */
+function makeRow({ title, isStale, cells }) {
+  const filled = cells.map((chips) => make('td', '', ...chips.map(makeChip)));
+  return make('tr', isStale ? 'lab-stale' : '', makeHeader('row', title), ...filled);
+}
+
+/** @param {Chip} chip */
+function makeChip({ text, note, tone, series, pending }) {
+  const chip = make('span', pending ? 'lab-chip lab-pending' : 'lab-chip', make('span', '', text), ' ');
+  if (note) chip.append(make('small', '', note), ' ');
+  if (pending) chip.append(make('span', 'lab-unseen', `${pending} `));
+  chip.title = [text, note, pending].filter(Boolean).join(', ');
+  setAttribute(chip, 'data-tone', series === undefined ? tone : `series-${series % SERIES_COLORS}`);
+  return chip;
+}
+
+customElements.define('lab-cluster', LabCluster);

@@ -1,0 +1,83 @@
+// A challenge's task above the picture, and its verdict below the controls.
+import { setAttribute, setText } from "../../lib/page/part.js";
+import { button, element } from "../editor/dom.ts";
+import type { Recording } from "./recording.ts";
+import { type Challenge, reachedAt, type Scenario } from "./scenarios/scenario.ts";
+import type { Viewer } from "./viewer.ts";
+
+interface Listener {
+  onSolution(): void;
+  onStage(stage: string): void;
+}
+
+interface Verdict {
+  tone: string;
+  title: string;
+  text: string;
+  /** The stage to offer a replay on. */
+  next?: string;
+}
+
+export class Brief {
+  readonly #scenario: Scenario;
+  readonly #challenge: Challenge;
+  readonly #viewer: Viewer;
+  readonly #stage = element("code", {});
+  readonly #title = element("strong", {});
+  readonly #text = element("span", {});
+  readonly #next = button("", () => {}, "pg-button pg-primary");
+  readonly #listener: Listener;
+
+  constructor(viewer: Viewer, scenario: Scenario, challenge: Challenge, listener: Listener) {
+    this.#viewer = viewer;
+    this.#scenario = scenario;
+    this.#challenge = challenge;
+    this.#listener = listener;
+    const { task, hint, shortcut } = challenge;
+    const solve = button(
+      shortcut ?? "Play a solution",
+      listener.onSolution,
+      `pg-button ${shortcut ? "pg-primary" : ""}`,
+    );
+    const help = element(
+      "details",
+      { className: "pg-hint" },
+      element("summary", {}, "Hint"),
+      element("p", {}, hint, " ", solve),
+    );
+    const kicker = element("span", { className: "pg-kicker" }, shortcut ? "Try it" : "Challenge");
+    const stage = element("span", { className: "pg-stage" }, "stage ", this.#stage);
+    viewer.header.append(
+      element("p", { className: "pg-title" }, kicker, " ", element("strong", {}, scenario.title), " ", stage),
+      element("p", { className: "pg-task" }, task),
+      shortcut ? solve : help,
+    );
+    viewer.verdict.append(element("p", { role: "status" }, this.#title, " ", this.#text), this.#next);
+  }
+
+  draw(stage: string, recording: Recording, now: number): void {
+    const verdict = this.#verdict(stage, recording, now);
+    setText(this.#stage, stage);
+    setAttribute(this.#viewer.verdict, "data-tone", verdict?.tone);
+    setText(this.#title, verdict?.title);
+    setText(this.#text, verdict?.text);
+    const next = verdict?.next;
+    const label = `${next === this.#scenario.stage ? "Back to" : "Replay on"} stage ${next}`;
+    if (!next && document.activeElement === this.#next) this.#viewer.transport.element.querySelector("button")?.focus();
+    setText(this.#next, next && label);
+    this.#next.onclick = () => next && this.#listener.onStage(next);
+  }
+
+  #verdict(stage: string, recording: Recording, now: number): Verdict | undefined {
+    const { lesson, fix } = this.#challenge;
+    const isReached = (reachedAt(this.#challenge, recording) ?? Infinity) <= now;
+    if (!isReached && now < recording.end) return undefined;
+    if (stage !== fix?.stage) {
+      if (isReached) return { tone: "good", title: "Solved.", text: lesson, next: fix?.stage };
+      return { tone: "warning", title: "Not yet.", text: "Rewind and try something else, or start over." };
+    }
+    const next = this.#scenario.stage;
+    if (isReached) return { tone: "bad", title: "This plan defeats the next stage too.", text: "", next };
+    return { tone: "accent", title: "The fix holds.", text: fix.lesson, next };
+  }
+}

@@ -1,0 +1,70 @@
+// The faults of a run as spans of time, and in words.
+import type { Data, Event } from "../engine/events.ts";
+import { type Actor, actorOf, type Cast, type Note, numberOf } from "./systems/system.ts";
+
+export interface Outage {
+  kind: "crashed" | "paused" | "partitioned";
+  /** For a partition, one of its sides. */
+  actors: Actor[];
+  from: number;
+  to: number;
+}
+
+const list = new Intl.ListFormat("en");
+
+const targetOf = ({ node, client }: Data): Actor => (client ? `c${client}` : `n${node}`);
+
+export function outagesOf(events: Event[]): Outage[] {
+  const outages: Outage[] = [];
+  const crashes = new Map<Actor, Outage>();
+  for (const event of events) {
+    const { at, kind, data } = event;
+    const actor = actorOf(event);
+    const crash = crashes.get(actor);
+    if (kind === "up" && crash) crash.to = Math.min(crash.to, at);
+    if (kind === "down") {
+      const outage: Outage = { kind: "crashed", actors: [actor], from: at, to: Infinity };
+      crashes.set(actor, outage);
+      outages.push(outage);
+    }
+    if (kind !== "fault" || !data) continue;
+    const span = { from: at, to: at + data.for };
+    if (data.type === "partition") {
+      outages.push({ kind: "partitioned", actors: data.left.map((node: number) => `n${node}`), ...span });
+    } else if (data.type === "pause" || data.type === "client-pause") {
+      outages.push({ kind: "paused", actors: [targetOf(data)], ...span });
+    } else if (data.type === "heal") {
+      for (const outage of outages) if (outage.kind !== "crashed") outage.to = Math.min(outage.to, at);
+    }
+  }
+  return outages;
+}
+
+export function faultNotes(outages: Outage[], { run, name }: Cast): Note[] {
+  const spans = outages.flatMap(({ kind, actors, from, to }): Note[] => {
+    const who = list.format(actors.toSorted((a, b) => numberOf(a) - numberOf(b)).map(name));
+    const [begins, ends] = {
+      crashed: [`${who} crashes.`, `${who} restarts.`],
+      paused: [`${who} freezes.`, `${who} resumes, unaware that time has passed.`],
+      partitioned: [`A partition separates ${who} from the other nodes.`, `The partition around ${who} heals.`],
+    }[kind];
+    return [
+      { at: from, text: begins, tone: "bad" },
+      { at: to, text: ends },
+    ];
+  });
+  const others = run.events.flatMap(({ at, kind, data, text = "" }): Note[] => {
+    if (kind !== "fault" || !data) return [];
+    if (["crash", "client-crash", "pause", "client-pause", "partition", "end"].includes(data.type)) return [];
+    const message = `A message from ${name(`n${data.from}`)} to ${name(`n${data.to}`)}`;
+    const sentences: Record<string, string> = {
+      cut: `${name(targetOf(data))}'s connection breaks`,
+      timeout: `${name(targetOf(data))}'s timer expires`,
+      drop: `${message} is dropped`,
+      delay: `${message} is delayed`,
+    };
+    const sentence = sentences[data.type] ?? text.charAt(0).toUpperCase() + text.slice(1);
+    return [{ at, text: `${sentence}.`, tone: "warning" }];
+  });
+  return [...spans, ...others];
+}

@@ -1,0 +1,73 @@
+// <lab-playground name="figure-8">: see ../README.md.
+import "../../lib/page/parts.css";
+import "../../lib/page/cluster.css";
+import "./playground.css";
+import { element } from "../editor/dom.ts";
+import { type Core, NotBuilt, type Run, replayCommand, run } from "../engine/index.ts";
+import { Recording } from "./recording.ts";
+import { SCENARIOS } from "./scenarios/index.ts";
+import { Session } from "./session.ts";
+import { Viewer } from "./viewer.ts";
+
+const RETRY_MS = 5000;
+const NOT_BUILT =
+  "This playground is not built yet. It will appear here once ./lab up or ./lab book build has built it.";
+
+export class Playground extends HTMLElement {
+  constructor() {
+    super();
+    this.addEventListener("keydown", (event) => event.stopPropagation()); // mdBook has single-key shortcuts
+  }
+
+  /** theme/playground.js calls this when the element scrolls into view. */
+  async start(): Promise<void> {
+    const name = this.getAttribute("name") ?? "";
+    const scenario = SCENARIOS[name];
+    if (!scenario) throw new Error(`There is no scenario named "${name}".`);
+    const command = (stage: string) => replayCommand({ system: scenario.system, stage }, "plan.txt");
+    const session = new Session({ name, scenario, simulate: run, command });
+    try {
+      await session.open();
+    } catch (error) {
+      if (!(error instanceof NotBuilt)) throw error;
+      if (this.textContent !== NOT_BUILT) this.replaceChildren(element("p", { role: "status" }, NOT_BUILT));
+      setTimeout(() => this.start(), RETRY_MS);
+      return;
+    }
+    this.replaceChildren(session.viewer.element);
+    const follow = () => {
+      const isLinked = session.followLink();
+      if (isLinked) this.scrollIntoView();
+      return isLinked;
+    };
+    addEventListener("hashchange", follow);
+    if (!follow() && this.hasAttribute("autoplay")) session.playOpening();
+  }
+
+  /** Shows a finished run at its first finding. `command` reproduces it. */
+  show({ run: finished, command }: { run: Run; command: string }): void {
+    const recording = new Recording(finished);
+    const viewer = new Viewer("Replay");
+    const [finding] = recording.findings;
+    const title = finding ? `This run breaks ${finding.name}` : "This run breaks no promise";
+    viewer.header.append(element("p", {}, element("strong", {}, title), ". Step back to see how it got here."));
+    this.replaceChildren(viewer.element);
+    viewer.load(recording, command, finding?.at ?? recording.end);
+  }
+
+  /** Lets the reader act on a cluster of their own cores. Rejects if the core cannot run. */
+  async drive({ system, core, command }: { system: string; core: Core; command: string }): Promise<void> {
+    // The queue's plans, unlike the others, say how many promises to check.
+    const promises = core.flags[core.flags.indexOf("--promises") + 1];
+    const options = SCENARIOS[system].options.replace(/(?<=promises=)\d+/, promises);
+    const session = new Session({
+      scenario: { ...SCENARIOS[system], options },
+      simulate: (request) => run({ ...request, core }),
+      command: () => command,
+    });
+    await session.open();
+    this.replaceChildren(session.viewer.element);
+  }
+}
+
+customElements.define("lab-playground", Playground);

@@ -1,0 +1,147 @@
+// A finished run, prepared for playback. Times are in microseconds.
+import type { Tone } from "../../lib/page/cluster.js";
+import type { Finding, Message, Run } from "../engine/events.ts";
+import { faultNotes, type Outage, outagesOf } from "./faults.ts";
+import { SYSTEMS } from "./systems/index.ts";
+import {
+  type Actor,
+  actorOf,
+  type Cast,
+  isClient,
+  type Note,
+  numberOf,
+  type Observer,
+  type System,
+} from "./systems/system.ts";
+
+/** A message as it is drawn: at `ends`, it has crossed the fraction `reach` of its link. */
+export interface Flight extends Message {
+  key: string;
+  label: string;
+  tone: Tone;
+  reach: number;
+}
+
+/** The state after all events up to some time. */
+export interface Moment {
+  observer: Observer;
+  timers: Map<Actor, { since: number; due: number }>;
+  /** The node of each connected client. */
+  connections: Map<Actor, Actor>;
+}
+
+const DEFAULT_LATENCY = 10_000;
+
+export class Recording implements Cast {
+  readonly run: Run;
+  readonly system: System;
+  readonly end: number;
+  readonly nodes: Actor[];
+  readonly clients: Actor[];
+  readonly outages: Outage[];
+  /** The median time of a message in flight, which sets the pace and the diagram's scale. */
+  readonly latency: number;
+  readonly flights: Flight[];
+  readonly findings: Finding[];
+  readonly notes: Note[];
+  /** The times at which stepping pauses. */
+  readonly stops: number[];
+  readonly #clientNames: string[];
+  #moment: Moment;
+  #seen = 0;
+
+  /** Findings that the simulator makes after `end` are shown at `end`. */
+  constructor(run: Run, end = run.end, clientNames: string[] = []) {
+    const numbered = (prefix: string, length: number) => Array.from({ length }, (_, index) => prefix + (index + 1));
+    this.run = run;
+    this.system = SYSTEMS[run.system];
+    this.end = Math.min(end, run.end);
+    this.#clientNames = clientNames;
+    this.nodes = numbered("n", run.nodes).filter((node) => !this.system.isUnused?.(node, run));
+    this.clients = numbered("c", run.clients);
+    this.outages = outagesOf(run.events);
+    const latencies = run.messages.filter(({ fate }) => fate === "delivered").map(({ sent, ends }) => ends - sent);
+    this.latency = latencies.sort((a, b) => a - b)[latencies.length >> 1] || DEFAULT_LATENCY;
+    this.flights = this.#flights();
+    this.findings = run.findings.map(({ at, name, text }) => ({
+      at: Math.min(at, this.end),
+      name,
+      text: text.replace(/\b(?:client |member-)(\d+)/g, (id, number) => clientNames[number - 1] ?? id),
+    }));
+    this.notes = this.#narrate();
+    const midways = this.flights.filter(({ tone }) => tone !== "quiet").map(({ sent }) => sent + this.latency / 2);
+    const stops = [0, ...this.notes.map(({ at }) => at), ...midways, this.end].filter((at) => at <= this.end);
+    // Events in quick succession are one step.
+    this.stops = stops.sort((a, b) => a - b).filter((at, index) => !(stops[index + 1] - at < this.latency / 8));
+    this.#moment = this.#beginning();
+  }
+
+  readonly name = (actor: Actor): string => {
+    const number = numberOf(actor);
+    return isClient(actor) ? (this.#clientNames[number - 1] ?? `Client ${number}`) : this.system.nodeName(number);
+  };
+
+  #flights(): Flight[] {
+    const drops = new Map<string | undefined, number>();
+    for (const { at, kind, data } of this.run.events) {
+      if (kind !== "fault" || data?.type !== "drop") continue;
+      drops.set(`from=${data.from} to=${data.to} lane=${data.lane} number=${data.number}`, at);
+    }
+    const actors = new Set([...this.nodes, ...this.clients]);
+    const drawn = this.run.messages.filter(({ from, to }) => actors.has(from) && actors.has(to));
+    return drawn.map((message, index) => {
+      const { sent, fate, id, body } = message;
+      const [label, tone] = this.system.caption(body);
+      const flight = { ...message, key: `m${index}`, label, tone, reach: 1 };
+      if (fate === "delivered") return flight;
+      if (fate === "in-flight") return { ...flight, ends: Math.max(sent + this.latency, this.end + 1) };
+      const halfway = sent + this.latency / 2;
+      const dropped = drops.get(id);
+      if (dropped === undefined && message.ends > sent) return { ...flight, reach: 0.9 };
+      const ends = dropped !== undefined && dropped > sent ? Math.min(dropped, message.ends) : halfway;
+      return { ...flight, ends, reach: Math.min(0.9, (ends - sent) / this.latency) };
+    });
+  }
+
+  #narrate(): Note[] {
+    const notes = faultNotes(this.outages, this);
+    const observer = this.system.observe(this, (note) => notes.push(note));
+    for (const event of this.run.events) if (event.at <= this.end) observer.see(event);
+    observer.see({ at: this.end, kind: "note" });
+    for (const { at, name } of this.findings)
+      notes.push({ at, tone: "bad", text: `The checker reports ${name} as broken.` });
+    return notes.filter(({ at }) => at <= this.end).sort((a, b) => a.at - b.at);
+  }
+
+  #beginning(): Moment {
+    this.#seen = 0;
+    return { observer: this.system.observe(this, () => {}), timers: new Map(), connections: new Map() };
+  }
+
+  /** The result is valid until the next call. Going back in time replays the events from the start. */
+  momentAt(now: number): Moment {
+    const { events } = this.run;
+    if (events[this.#seen - 1]?.at > now) this.#moment = this.#beginning();
+    const { observer, timers, connections } = this.#moment;
+    for (; events[this.#seen]?.at <= now; this.#seen++) {
+      const event = events[this.#seen];
+      const { at, kind, data } = event;
+      const actor = actorOf(event);
+      observer.see(event);
+      if (kind === "timer") timers.set(actor, { since: at, due: data?.due ?? at });
+      if (kind === "connect") connections.set(actor, `n${data?.node}`);
+      if (kind === "down" || data?.type === "disconnected") connections.delete(actor);
+    }
+    return this.#moment;
+  }
+
+  outagesAt(now: number): Outage[] {
+    return this.outages.filter(({ from, to }) => from <= now && now < to);
+  }
+
+  /** A crash takes precedence over a pause. */
+  faultOf(actor: Actor, now: number): Outage | undefined {
+    const own = this.outagesAt(now).filter(({ kind, actors }) => kind !== "partitioned" && actors[0] === actor);
+    return own.find(({ kind }) => kind === "crashed") ?? own[0];
+  }
+}

@@ -1,0 +1,21 @@
+// Every scenario, by the name that <lab-playground name="..."> gives it.
+import type { RunRequest } from "../../engine/replay.ts";
+import type { Run } from "../../engine/events.ts";
+import { type Line, planOf } from "../plan.ts";
+import { Recording } from "../recording.ts";
+import { chat } from "./chat.ts";
+import { consensus } from "./consensus.ts";
+import { queue } from "./queue.ts";
+import type { Scenario } from "./scenario.ts";
+import { store } from "./store.ts";
+
+/** Those named after a system have no challenge. A reader's own core runs in them. */
+export const SCENARIOS: Record<string, Scenario> = { ...queue, ...store, ...chat, ...consensus };
+
+export type Simulate = (request: RunRequest) => Promise<Run>;
+
+export async function record(simulate: Simulate, scenario: Scenario, stage: string, lines: Line[]): Promise<Recording> {
+  const end = scenario.durationMs * 1000;
+  const run = await simulate({ system: scenario.system, stage, plan: planOf(scenario, lines), until: end - 1 });
+  return new Recording(run, end, scenario.clients);
+}

@@ -1,0 +1,39 @@
+// One moment of a recording as the state of a <lab-cluster>.
+import type { ClusterState, Link, Member, Packet } from "../../lib/page/cluster.js";
+import type { Recording } from "./recording.ts";
+import type { Actor } from "./systems/system.ts";
+
+export function sceneAt(recording: Recording, now: number): ClusterState {
+  const { nodes, clients, system, flights, latency } = recording;
+  const { observer, timers, connections } = recording.momentAt(now);
+  const members = [...nodes, ...clients].map((id): Member => {
+    const { since = 0, due = 0 } = timers.get(id) ?? {};
+    return {
+      id,
+      title: recording.name(id),
+      place: system.place(id, recording),
+      isClient: clients.includes(id),
+      timer: due > now ? (due - now) / (due - since) : 0,
+      fault: recording.faultOf(id, now)?.kind,
+      ...observer.status(id, now),
+    };
+  });
+
+  const sides = recording.outagesAt(now).filter(({ kind }) => kind === "partitioned");
+  const isSeparated = (a: Actor, b: Actor) => sides.some(({ actors }) => actors.includes(a) !== actors.includes(b));
+  const links: Link[] = nodes
+    .flatMap((from, index) => nodes.slice(index + 1).map((to) => ({ from, to, isBroken: isSeparated(from, to) })))
+    .filter(({ from, to }) => system.hasLink(from, to));
+  for (const [from, to] of connections) links.push({ from, to });
+
+  // A lost message stays for a moment, as a cross.
+  const packets = flights
+    .filter(({ sent, ends, fate }) => sent <= now && now < ends + (fate === "lost" ? latency / 2 : 0))
+    .map(({ key, from, to, sent, ends, reach, label, tone }): Packet => {
+      const at = reach * Math.min(1, (now - sent) / (ends - sent));
+      return { id: key, from, to, at, label, tone, isLost: now >= ends };
+    });
+
+  const table = observer.table(now, (actor) => recording.faultOf(actor, now)?.kind === "crashed");
+  return { members, links, packets, table };
+}

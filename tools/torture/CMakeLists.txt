@@ -5,9 +5,10 @@ lab_program(torture
 target_include_directories(torture PRIVATE ${PROJECT_SOURCE_DIR}/tools)
 add_dependencies(torture linearize)
 
-add_library(torture_history STATIC history.cpp)
+add_library(torture_history STATIC history.cpp programs.cpp)
 target_compile_options(torture_history PRIVATE ${LAB_WARNINGS})
-target_compile_definitions(torture_history PRIVATE TORTURE_LINEARIZE="$<TARGET_FILE:linearize>")
+target_compile_definitions(torture_history PRIVATE
+  TORTURE_LINEARIZE="$<TARGET_FILE:linearize>" TORTURE_DIRECTORY="${CMAKE_CURRENT_BINARY_DIR}")
 target_link_libraries(torture_history PUBLIC lab_process sim check net fmt::fmt)
 
 # torture_system(NAME NODE SOURCES LINKS): what one system says of itself. Each is a library, because each has a

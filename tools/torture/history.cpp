@@ -14,6 +14,7 @@
 #include "core/overloaded.hpp"
 #include "lab/process.hpp"
 #include "net/json_object.hpp"
+#include "programs.hpp"
 
 namespace torture {
 
@@ -106,8 +107,8 @@ std::optional<sim::Finding> judge_history(std::vector<Deed> deeds, core::Instant
 
   const std::filesystem::path said = folder / "judgement.txt";
   const int out = open(said.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0644);
-  const int status =
-      lab::run_command({TORTURE_LINEARIZE, history.string(), "--model", "kv"}, folder, out);
+  const std::string linearize = find_program(TORTURE_LINEARIZE);
+  const int status = lab::run_command({linearize, history.string(), "--model", "kv"}, folder, out);
   close(out);
   if (status == 0) return {};
   std::ifstream in(said);

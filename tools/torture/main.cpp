@@ -19,6 +19,7 @@
 #include "child/asked.hpp"
 #include "history.hpp"
 #include "plan.hpp"
+#include "programs.hpp"
 #include "round.hpp"
 #include "signals.hpp"
 
@@ -110,7 +111,8 @@ fs::path make_folder(const Asked& asked) {
 
 /// Nodes run in the round's folder, but a core's command is relative to the current one.
 std::vector<std::string> node_command(const Asked& asked, const System& system) {
-  const std::string node = asked.node.empty() ? system.node : fs::absolute(asked.node);
+  const std::string node =
+      asked.node.empty() ? find_program(system.node) : fs::absolute(asked.node);
   if (asked.core.empty()) return {node};
   return {node, "--core",
           "cd " + child::in_quotes(fs::current_path().string()) + " && " + asked.core};

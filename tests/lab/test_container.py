@@ -148,7 +148,6 @@ class GoingIn(ContainerMachine):
             self.assertIn(f"cannot see {path}", done.stderr)
 
     def test_the_folder_that_the_reader_stands_in_is_the_same_inside(self):
-        (self.root / "examples").mkdir()
         subprocess.run(
             ["../lab", "sim", "queue"],
             cwd=self.root / "examples",
@@ -200,12 +199,12 @@ class Image(ContainerMachine):
         self.ok("sim", "queue")
         self.ok("test", "tidy")
         [build] = self.asked("build")
-        self.assertIn(r"--build-arg MORE=style\ unit ", build)
+        self.assertIn(r"--build-arg MORE=grpc\ style\ unit ", build)
         self.ok("sim", "queue")
         self.assertEqual(self.asked("build"), [])
         self.ok("test", "fuzz")
         [build] = self.asked("build")
-        self.assertIn(r"--build-arg MORE=style\ unit\ clang ", build)
+        self.assertIn(r"--build-arg MORE=grpc\ style\ unit\ clang ", build)
 
 
 class Container(ContainerMachine):
@@ -360,7 +359,7 @@ class WhichWay(ContainerMachine):
 
     def test_doctor_tells_the_way_and_why(self):
         told = self.ok("doctor").stdout
-        self.assertRegex(told, r"through a container +packages may not be installed here")
+        self.assertRegex(told, r"through a container +packages cannot be installed without root")
         self.assertRegex(told, r"Docker engine +28\.2\.2")
         self.assertEqual(self.asked("build") + self.asked("run"), [])
         self.stub("id", "echo 0")
@@ -368,7 +367,7 @@ class WhichWay(ContainerMachine):
         self.stub("id", ID)
         self.environment["REFUSES"] = "Cannot connect to the Docker daemon"
         told = self.lab("doctor").stdout
-        self.assertRegex(told, r"neither here nor in a container +packages may not")
+        self.assertRegex(told, r"neither here nor in a container +packages cannot be installed")
         self.assertRegex(told, r"Docker engine +Cannot connect")
 
 

@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 3.25)
-project(distributed_systems_course LANGUAGES CXX)
+project(distributed_systems_course VERSION 0.2.0 LANGUAGES CXX)
 
 set(CMAKE_CXX_STANDARD 23)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
@@ -30,6 +30,9 @@ if(NOT LAB_SIM_ONLY AND NOT LAB_PROGRAMS_ONLY)
   add_subdirectory(bench)
   add_subdirectory(exercises)
   add_subdirectory(web/modules)
+  if(LINUX)
+    include(cmake/package.cmake)
+  endif()
 elseif(LAB_WASM)
   add_link_options(-Wl,--strip-all)  # pages download these
   add_subdirectory(exercises)

@@ -30,6 +30,7 @@ COMMANDS = [
     "tidy",
     "book",
     "bench",
+    "package",
 ]
 
 
@@ -90,6 +91,7 @@ class CommandLine(LabTest):
             (("mutants",), "system"),
             (("mutants", "nothing"), "queue"),
             (("mutants", "queue", "--seeds", "0"), "--seeds"),
+            (("package", "--bogus"), "--bogus"),
             (("book",), "capture"),
             (("book", "burn"), "burn"),
             (("book", "capture", "nothing"), "nothing.txt"),

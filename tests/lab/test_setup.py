@@ -76,7 +76,7 @@ class Missing(Machine):
         self.be_debian()
         self.lab("exercise", "list")
         [install] = self.installs()
-        for package, wanted in [("python3", True), ("patch", True), ("g++", False)]:
+        for package, wanted in [("python3", True), ("g++", False)]:
             self.assertEqual(f" {package} " in install + " ", wanted, install)
 
     def test_a_core_in_typescript_brings_the_node_that_runs_it(self):

@@ -12,6 +12,8 @@ sets_of_part() { # sets_of_part PART of ./lab test
     book) echo build book nats etcd ;;
     unit | seeds | programs | slow) echo build unit exercise clang ;;
     debian) echo build debian ;;
+    package) echo book build exercise web package debian ;;
+    workflows) echo build style ;; # actionlint calls shellcheck
     exercises) echo build unit exercise book ;; # the book's Node runs the cores in TypeScript
     real) echo build unit book api disks proxy ;;
     threads | fuzz) echo build unit clang ;;
@@ -32,6 +34,13 @@ runs_typescript() { # runs_typescript ARGUMENTS...
     done
   done
   return 1
+}
+
+needs_node() { # needs_node COMMAND ARGUMENTS...
+  case "$1 ${2:-}" in
+    "sim "* | "replay "* | "up "* | "torture "* | "exercise check") runs_typescript "${@:2}" ;;
+    *) return 1 ;;
+  esac
 }
 
 # The few keys of each system.toml that setup needs before any TOML parser is installed:
@@ -66,12 +75,7 @@ sets_of() {
   case " $* " in *' --mine '* | *' --mine='*) echo exercise ;; esac
   case " $* " in *' --engine'[\ =]*) sets_of_engine "$@" ;; esac
   case "$command $* " in replay*' --open '*) echo book ;; esac
-  case "$command ${1:-}" in
-    # The book's Node runs it.
-    "sim "* | "replay "* | "up "* | "torture "* | "exercise check")
-      ! runs_typescript "$@" || echo book
-      ;;
-  esac
+  ! needs_node "$command" "$@" || echo book # which has Node
   case $command in
     up) if wants_book up "$@"; then echo book build exercise; else echo build exercise; fi ;;
     exercise)
@@ -81,6 +85,7 @@ sets_of() {
         *) echo exercise ;;
       esac
       ;;
+    package) echo book build exercise web package ;;
     tidy | fmt) echo build unit style ;;
     book) if [ "${1:-}" = build ]; then echo book build web; else echo book build; fi ;;
     bench)

@@ -1,0 +1,66 @@
+# ./lab in an unpacked package (docs/packaging.md): nothing is installed, downloaded or compiled.
+# shellcheck shell=bash
+
+is_prebuilt() { [ -f "$LAB_BUILD/PREBUILT" ]; }
+
+has_typescript() { [ "$(node -p 'Boolean(process.features.typescript)' 2>/dev/null)" = true ]; }
+
+needs_checkout() { # needs_checkout WHAT
+  fail "$1 needs a source checkout with a compiler; this is a prebuilt release." \
+    "Clone the repository and run the same command there."
+}
+
+require_working_programs() {
+  local error
+  error=$("$LAB_PROGRAM" --help 2>&1) ||
+    fail "the programs of this package do not run on this machine:" "${error%%$'\n'*}" \
+      "They were built from $(cat "$LAB_BUILD/PREBUILT")." \
+      "Clone the repository instead: ./lab then builds them here, or in a container."
+}
+
+require_python() { # require_python WHAT
+  has_toml || fail "$1 needs Python 3.11 or newer, as python3 on the PATH." \
+    "On Debian: sudo apt-get install python3. The editors in the book work without it."
+}
+
+require_node() {
+  has_typescript || fail "TypeScript needs Node 22.18 or newer, as node on the PATH." \
+    "Debian's is older, so get it from https://nodejs.org. The editors in the book work without it."
+}
+
+# The lab program itself rejects what it would have to compile: hunt, mutants, bench and --diff.
+prepare_prebuilt() { # prepare_prebuilt COMMAND ARGUMENTS...
+  local word
+  [ "$LAB_WAY" != container ] || needs_checkout --container
+  case "$1 ${2:-}" in
+    test\ * | fmt\ * | tidy\ * | package\ *) needs_checkout "./lab $1" ;;
+    'book check' | 'book capture' | 'book times' | 'exercise prove') needs_checkout "./lab $1 $2" ;;
+    exercise\ *) require_python "./lab exercise" ;;
+  esac
+  for word in "$@"; do
+    case ${word%%=*} in
+      --engine) needs_checkout --engine ;;
+      --mine | --open) require_python "${word%%=*}" ;;
+    esac
+  done
+  ! needs_node "$@" || require_node
+  require_working_programs
+  # tools/book/system.toml expects mdBook here.
+  mkdir -p "$LAB_HOME/python/bin"
+  [ -x "$LAB_HOME/python/bin/mdbook" ] || ln -sf ../../../build/release/runtime/mdbook "$LAB_HOME/python/bin/"
+}
+
+report_optional() { # report_optional NAME USE CHECK...
+  local state=found
+  "${@:3}" >/dev/null || state=missing
+  told "$state" "$1" "$2"
+}
+
+doctor_prebuilt() {
+  require_working_programs
+  printf 'This is a prebuilt release (%s).\n\nOptional\n' "$(cat "$LAB_BUILD/PREBUILT")"
+  report_optional curl "for the requests in the book" command -v curl
+  report_optional "Python 3.11 or newer" "for ./lab exercise, --mine and --open" has_toml
+  report_optional "Node 22.18 or newer" "for answers in TypeScript" has_typescript
+  printf '\nAll that ./lab up needs is here.\n'
+}

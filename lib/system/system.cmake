@@ -42,3 +42,19 @@ function(lab_stage_simulators name file class)
     target_compile_definitions(${target} PRIVATE LAB_SYSTEM=${name} LAB_CORE_HEADER="${file}.hpp" LAB_CORE=${class})
   endforeach()
 endfunction()
+
+# lab_torture(NAME NODE target SOURCES ... LINKS ...), in proof/: adds the system to ./lab torture. The sources define
+# NAME::torture_system(), and TORTURE_NODE is the path of the node's program. See tools/torture/README.md.
+function(lab_torture name)
+  if(LAB_PROGRAMS_ONLY)
+    return()
+  endif()
+  cmake_parse_arguments(arg "" NODE "SOURCES;LINKS" ${ARGN})
+  lab_library(${name}_torture SOURCES ${arg_SOURCES} LINKS torture_parts)
+  # Private, because every system has headers of the same names.
+  target_link_libraries(${name}_torture PRIVATE ${arg_LINKS})
+  target_compile_definitions(${name}_torture PRIVATE TORTURE_NODE="$<TARGET_FILE:${arg_NODE}>")
+  add_dependencies(${name}_torture ${arg_NODE})
+  lab_leave_unoptimized(${name}_torture)
+  set_property(GLOBAL APPEND PROPERTY LAB_TORTURE_SYSTEMS ${name})
+endfunction()

@@ -20,7 +20,7 @@ class RaftExercise(LabTest):
         shutil.copy(ROOT / "exercises/raft/node.cpp", self.state / "my/raft")
         self.assertIn("promises kept: 2 of 2", self.lab_ok("exercise", "check", "raft"))
         self.assertIn("Step 3 of 5", self.lab_ok("exercise", "hint", "raft"))
-        self.assertIn(": good: ", self.lab_ok("torture", "consensus", "--mine", "raft", "--rounds", "1"))
+        self.assertIn(": passed: ", self.lab_ok("torture", "consensus", "--mine", "raft", "--rounds", "1"))
 
     def test_five_real_nodes_serve_requests_before_they_have_persistence(self):
         self.lab_ok("exercise", "start", "raft", "--in", "python", "--step", "5")

@@ -110,7 +110,7 @@ class Torture(test_torture.TortureTest):
             with self.subTest(core):
                 status, output = self.torture("--rounds", 1, "--seed", seed, "--core", core)
                 self.assertEqual(status, 0, output)
-                self.assertRegex(output, r"good: [1-9][\d,]* answered")
+                self.assertRegex(output, r"passed: [1-9][\d,]* succeeded")
 
     def test_a_wrong_core_is_caught_and_named_in_the_command_that_repeats_it(self):
         shutil.copy(EXAMPLE / "raft_support.py", self.folder)

@@ -2,6 +2,7 @@
 
 import os
 import re
+import shlex
 import signal
 import unittest
 from pathlib import Path
@@ -33,7 +34,7 @@ change_percent=0 transfer_percent=0 lease_reads=0 short_cuts=0 power_cuts=0 puls
 store_bytes=10000000}
 conditions{turn_max=2ms batch_max=3 client_min=1ms client_max=2ms peer_min=1ms peer_max=2ms sync_min=1ms \
 sync_max=2ms}
-200ms #1 client 1: ask{number=1 command=client_request{operation=put{key="key-0" value="1;"}}}
+200ms #1 client 3: ask{number=1 command=client_request{operation=put{key="key-0" value="1;"}}}
 300ms #2 client 2: ask{number=2 command=client_query{query=get{key="key-0"} consistency=linearizable}}
 500ms #3 crash{node=1 power=true at_sync=false down=100ms}
 600ms #4 pause{node=2 inside=false for=100ms}
@@ -101,9 +102,9 @@ class Consensus(TortureTest):
     def test_good_nodes_stand_two_rounds_one_with_power_cuts(self):
         status, said = self.torture("--rounds", 2, "--seed", 3)
         self.assertEqual(status, 0, said)
-        self.assertIn("round 1, seed 3, crashes of processes: good", said)
-        self.assertIn("round 2, seed 4, crashes of the power: good", said)
-        [total] = re.findall(r"2 rounds: ([\d,]+) answered", said)
+        self.assertIn("round 1, seed 3, process crashes: passed", said)
+        self.assertIn("round 2, seed 4, power failures: passed", said)
+        [total] = re.findall(r"2 rounds: ([\d,]+) succeeded", said)
         self.assertGreater(int(total.replace(",", "")), 500)
         self.assertEqual(self.processes(), [])
         self.assertEqual(list(self.folder.iterdir()), [])
@@ -135,13 +136,13 @@ class Consensus(TortureTest):
     def test_what_real_machines_cannot_do_is_refused_with_its_line(self):
         heal = "1200ms #10 heal"
         for line, why in (
-            ("1s #11 clock-rate{node=1 ppm=5}", "have the clock of this machine"),
-            ("1s #11 loss{ppm=5 for=1s}", "TCP neither loses"),
-            ("1s #11 disk-full{node=1 for=1s}", "fails when it likes to"),
+            ("1s #11 clock-rate{node=1 ppm=5}", "share this machine's clock"),
+            ("1s #11 loss{ppm=5 for=1s}", "TCP does not lose"),
+            ("1s #11 disk-full{node=1 for=1s}", "injected into a real disk"),
             ("1s #11 one-way{node=1 hears=true for=1s}", "in both directions"),
-            ("1s #11 client-partition{client=1 node=1 for=1s}", "nothing stands between"),
-            ("1s #11 crash{node=1 power=true at_sync=true down=1s}", "at_sync=false can be done"),
-            ("1s #11 pause{node=1 inside=true for=1s}", "inside=false can be done"),
+            ("1s #11 client-partition{client=1 node=1 for=1s}", "no proxy between"),
+            ("1s #11 crash{node=1 power=true at_sync=true down=1s}", "use at_sync=false"),
+            ("1s #11 pause{node=1 inside=true for=1s}", "use inside=false"),
             ("1s #11 crash{node=7 power=true at_sync=false down=1s}", "only nodes 1 to 3"),
             ("1s #11 client 1: nonsense", "nonsense"),
         ):
@@ -158,13 +159,16 @@ class Consensus(TortureTest):
         for arguments, words in (
             (("--bogus",), "--bogus"),
             (("--seconds", "0"), "--seconds"),
+            (("--engine", "nonsense"), "Choose one of: etcd"),
+            (("--engine", "etcd", "--core", "true"), "excludes"),
+            (("--stale-reads",), "--engine"),
             (("--rounds", "1", "--seconds", "1"), "--rounds"),
             (("--plan", "/nonexistent"), "nonexistent"),
         ):
             status, said = self.torture(*arguments)
             self.assertEqual(status, 2, said)
             self.assertIn(words, said)
-        status, said = self.run_to_end(TORTURE, "queue")
+        status, said = self.run_to_end(TORTURE, "nonsense")
         self.assertEqual(status, 2, said)
         status, said = self.torture("--rounds", 1, "--node", "/nonexistent/node")
         self.assertEqual(status, 3, said)
@@ -199,7 +203,7 @@ class Store(TortureTest):
     def test_good_nodes_stand_a_round_with_power_cuts(self):
         status, said = self.torture("--rounds", 1, "--seed", 4)
         self.assertEqual(status, 0, said)
-        [total] = re.findall(r"crashes of the power: good: ([\d,]+) answered", said)
+        [total] = re.findall(r"power failures: passed: ([\d,]+) succeeded", said)
         self.assertGreater(int(total.replace(",", "")), 100)
         self.assertEqual(self.processes(), [])
         self.assertEqual(list(self.folder.iterdir()), [])
@@ -215,6 +219,35 @@ class Store(TortureTest):
         self.assertRegex(said, r"(?m)^(values-as-written|linearizable): ")
         self.assertRegex(said, r"again: \./lab torture store --plan \S+")
         self.assertEqual(self.processes(), [])
+
+
+class Queue(TortureTest):
+    system = "queue"
+    node = BUILD / "examples/01-queue/broker"
+    simulator = BUILD / "examples/01-queue/queue_promises"
+    data_loss = "payload-kept|no-task-lost|stale-lease-refused|attempts-bounded"
+
+    def test_correct_nodes_pass_a_round_with_power_failures(self):
+        status, said = self.torture("--rounds", 1, "--seed", 4)
+        self.assertEqual(status, 0, said)
+        self.assertRegex(said, r"power failures: passed: [1-9][\d,]* succeeded, .*; crash \d")
+        self.assertEqual(self.processes(), [])
+        self.assertEqual(list(self.folder.iterdir()), [])
+
+    def test_a_node_that_loses_its_data_is_caught_and_the_plan_passes_in_the_simulator(self):
+        status, said = self.torture("--rounds", 3, "--seed", 4, "--node", self.forgetful(self.node))
+        self.assertEqual(status, 1, said)
+        self.assertRegex(said, rf"(?m)^({self.data_loss}): ")
+        flags = shlex.split(re.search(rf"simulated: \./lab sim {self.system} (.*)", said)[1])
+        status, said = self.run_to_end(self.simulator, "sim", *flags)
+        self.assertEqual(status, 0, said)
+
+
+class Chat(Queue):
+    system = "chat"
+    node = BUILD / "examples/03-chat/node"
+    simulator = BUILD / "examples/03-chat/chat_promises"
+    data_loss = "nothing-missed|same-for-all|said-once"
 
 
 if __name__ == "__main__":

@@ -6,6 +6,7 @@
 #include <filesystem>
 #include <fstream>
 
+#include "catalog.hpp"
 #include "commands.hpp"
 #include "process.hpp"
 #include "terminal.hpp"
@@ -30,8 +31,11 @@ std::expected<std::vector<std::string>, int> build_mine(const Paths& paths, cons
 }
 
 int torture_mine(const Paths& paths, const std::string& name, std::vector<std::string> arguments) {
-  const auto system = std::ranges::find_if(
-      arguments, [](const std::string& word) { return word == "store" || word == "consensus"; });
+  const auto catalog = read_catalog(paths, {});
+  if (!catalog) return report(catalog.error());
+  const auto system = std::ranges::find_if(arguments, [&](const std::string& word) {
+    return std::ranges::count(catalog->systems, word, &SystemSpec::name) > 0;
+  });
   if (system == arguments.end()) return torture(paths, arguments);  // which reports the usage error
   const auto core = build_mine(paths, name, "core", *system);
   if (!core) return core.error();

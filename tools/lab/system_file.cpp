@@ -143,9 +143,10 @@ SystemSpec read_system(Table table, const std::string& engine) {
   if (const toml::node* node = table.find("engine")) {
     const Table engines(*node);
     for (const auto& [name, settings] : engines.entries()) {
+      Table chosen(settings);
+      if (chosen.find("server") == nullptr) continue;  // it is only for ./lab torture
       system.engines.emplace_back(name.str());
       if (name.str() != engine) continue;
-      Table chosen(settings);
       read_deployment(chosen, table.array("client"), system);
       chosen.texts("sets");  // installed by tools/setup
       chosen.reject_unknown_keys();

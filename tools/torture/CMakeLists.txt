@@ -1,28 +1,27 @@
-# The workload and the judgement are those of the simulator; only the machines are real.
+# What the systems' declarations use. Each system adds its own with lab_torture() of lib/system/system.cmake.
+lab_library(torture_parts SOURCES history.cpp launch.cpp programs.cpp web_socket_loop.cpp
+  LINKS lab_process sim check net fmt::fmt)
+target_compile_definitions(torture_parts PRIVATE
+  TORTURE_LINEARIZE="$<TARGET_FILE:linearize>" TORTURE_DIRECTORY="${CMAKE_CURRENT_BINARY_DIR}")
+
+get_property(systems GLOBAL PROPERTY LAB_TORTURE_SYSTEMS)
+foreach(system IN LISTS systems)
+  string(APPEND prototypes "namespace ${system} { torture::System torture_system(const torture::Variant&); }\n")
+  string(APPEND functions "${system}::torture_system, ")
+endforeach()
+file(CONFIGURE OUTPUT declarations.cpp @ONLY CONTENT [[
+#include "torture/system.hpp"
+
+@prototypes@
+std::vector<torture::Declaration> torture::declarations() { return {@functions@}; }
+]])
+lab_library(torture_declarations SOURCES ${CMAKE_CURRENT_BINARY_DIR}/declarations.cpp)
+set_target_properties(torture_declarations PROPERTIES EXPORT_COMPILE_COMMANDS OFF)  # generated, so not linted
+list(TRANSFORM systems APPEND _torture)
+target_link_libraries(torture_declarations PUBLIC ${systems})
+
 lab_program(torture
   SOURCES main.cpp agreement.cpp draw.cpp nemesis.cpp nodes.cpp plan.cpp round.cpp signals.cpp
-  LINKS torture_consensus torture_store child CLI11::CLI11 Threads::Threads)
-target_include_directories(torture PRIVATE ${PROJECT_SOURCE_DIR}/tools)
+  LINKS torture_declarations child CLI11::CLI11 Threads::Threads)
 add_dependencies(torture linearize)
-
-add_library(torture_history STATIC history.cpp programs.cpp)
-target_compile_options(torture_history PRIVATE ${LAB_WARNINGS})
-target_compile_definitions(torture_history PRIVATE
-  TORTURE_LINEARIZE="$<TARGET_FILE:linearize>" TORTURE_DIRECTORY="${CMAKE_CURRENT_BINARY_DIR}")
-target_link_libraries(torture_history PUBLIC lab_process sim check net fmt::fmt)
-
-# torture_system(NAME NODE SOURCES LINKS): what one system says of itself. Each is a library, because each has a
-# client.hpp of its own.
-function(torture_system name node)
-  cmake_parse_arguments(arg "" "" "SOURCES;LINKS" ${ARGN})
-  add_library(torture_${name} STATIC ${name}.cpp ${arg_SOURCES})
-  target_compile_options(torture_${name} PRIVATE ${LAB_WARNINGS})
-  string(TOUPPER ${node} definition)
-  target_compile_definitions(torture_${name} PRIVATE TORTURE_${definition}="$<TARGET_FILE:${node}>")
-  target_link_libraries(torture_${name} PUBLIC torture_history PRIVATE ${arg_LINKS})
-  add_dependencies(torture_${name} ${node})
-endfunction()
-set(proof ${PROJECT_SOURCE_DIR}/examples/04-consensus/proof)
-torture_system(consensus raft_node SOURCES ${proof}/raft_sim.cpp ${proof}/kv_history.cpp LINKS raft_http raft_core)
-target_include_directories(torture_consensus PRIVATE ${proof})
-torture_system(store store_node LINKS store_http store_proof)
+lab_leave_unoptimized(torture torture_parts torture_declarations)

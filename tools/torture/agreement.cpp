@@ -47,19 +47,19 @@ std::string shown(const std::string& essence) {
 
 }  // namespace
 
-bool are_level(const System& system, const Nodes& nodes, const std::vector<core::NodeId>& which) {
+bool are_level(const Replicas& replicas, const Nodes& nodes,
+               const std::vector<core::NodeId>& which) {
   std::set<std::optional<std::uint64_t>> places;
   for (const core::NodeId id : which) {
-    const std::string report = lab::http_body(nodes.port(id), system.report, patience);
-    for (const std::string& place : system.places) places.insert(number_in(report, place));
+    const std::string report = lab::http_body(nodes.port(id), replicas.status, patience);
+    for (const std::string& place : replicas.positions) places.insert(number_in(report, place));
   }
   return places.size() == 1 && places.begin()->has_value();
 }
 
-std::optional<std::string> find_difference(const System& system, const Nodes& nodes,
+std::optional<std::string> find_difference(const Replicas& replicas, const Nodes& nodes,
                                            const std::vector<core::NodeId>& which) {
-  for (const std::string& key : nodes.keys()) {
-    const std::string path = fmt::format("/kv/{}?{}", key, system.own_copy);
+  for (const std::string& path : replicas.reads) {
     std::map<std::string, core::NodeId> held;
     for (const core::NodeId id : which) {
       held.emplace(essence(lab::http_reply(nodes.port(id), path, patience)), id);
@@ -67,8 +67,8 @@ std::optional<std::string> find_difference(const System& system, const Nodes& no
     if (held.size() < 2) continue;
     const auto& [one, other] = std::pair(*held.begin(), *held.rbegin());
     return fmt::format(
-        "nodes {} and {} say that they are level, and hold different things as {}:\n  {}\n  {}",
-        one.second.value, other.second.value, key, shown(one.first), shown(other.first));
+        "nodes {} and {} claim to be in sync, but respond differently to {}:\n  {}\n  {}",
+        one.second.value, other.second.value, path, shown(one.first), shown(other.first));
   }
   return std::nullopt;
 }
@@ -84,8 +84,9 @@ std::optional<std::string> find_second_leader(const Nodes& nodes) {
       if (!std::regex_search(line, found, leads)) continue;
       const core::NodeId first = leaders.emplace(found[1].str(), id).first->second;
       if (first == id) continue;
-      return fmt::format("nodes {} and {} both led in {}: see {} and {}", first.value, id.value,
-                         found[1].str(), nodes.log_of(first).string(), nodes.log_of(id).string());
+      return fmt::format("nodes {} and {} were both leader in {}: see {} and {}", first.value,
+                         id.value, found[1].str(), nodes.log_of(first).string(),
+                         nodes.log_of(id).string());
     }
   }
   return std::nullopt;

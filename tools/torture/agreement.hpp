@@ -10,11 +10,12 @@
 namespace torture {
 
 /// True when each of `which` has taken in all that any of them has.
-bool are_level(const System& system, const Nodes& nodes, const std::vector<core::NodeId>& which);
+bool are_level(const Replicas& replicas, const Nodes& nodes,
+               const std::vector<core::NodeId>& which);
 
 /// Asks each of `which`, which must be level, for all that it holds. Empty when it is the same;
 /// else what differs, in a sentence.
-std::optional<std::string> find_difference(const System& system, const Nodes& nodes,
+std::optional<std::string> find_difference(const Replicas& replicas, const Nodes& nodes,
                                            const std::vector<core::NodeId>& which);
 
 /// From the logs of all nodes: two that led in the same term, or epoch, in a sentence.

@@ -32,13 +32,18 @@ void draw_conditions(core::Prng& prng, sim::Conditions& conditions) {
 
 class Drawing {
  public:
-  Drawing(core::Prng prng, const Trial& trial, bool power, sim::Plan& plan)
-      : prng_(prng), trial_(trial), cluster_(trial.cluster()), power_(power), plan_(plan) {}
+  Drawing(core::Prng prng, const System& system, const Trial& trial, sim::Plan& plan)
+      : prng_(prng),
+        system_(system),
+        trial_(trial),
+        cluster_(trial.cluster()),
+        power_(has_power_failures(system, plan.seed)),
+        plan_(plan) {}
 
   void draw() {
     heal_ = ms(prng_.between(8'000, 10'000));
     draw_crashes();
-    draw_links();
+    if (!system_.process_faults_only) draw_links();
     some(3, [this] { return sim::Pause{any_node(), false, length(ms(100), ms(2'000))}; });
     some(6, [this] { return sim::Cut{any_client()}; });
     some(2, [this] { return sim::ClientCrash{any_client(), length(ms(10), ms(1'000))}; });
@@ -95,7 +100,8 @@ class Drawing {
     for (std::uint32_t count = between(prng_, 1, 2); count > 0; --count) {
       crash_at(any_time(), some_nodes(1, 1), ms(1'500));
     }
-    for (std::uint32_t count = between(prng_, 0, 2); count > 0; --count) {
+    const std::uint32_t groups = cluster_.nodes < 3 ? 0 : between(prng_, 0, 2);
+    for (std::uint32_t count = groups; count > 0; --count) {
       crash_at(any_time(), some_nodes(2, cluster_.nodes - 1), ms(1'500));
     }
     // Far enough from each other that the cluster is at work again.
@@ -109,7 +115,9 @@ class Drawing {
 
   void draw_links() {
     const auto lasts = [this] { return length(ms(200), ms(2'500)); };
+    if (cluster_.nodes < 2) return;
     some(2, [&] { return sim::Partition{some_nodes(1, 1), lasts()}; });
+    if (cluster_.nodes < 4) return;
     some(3, [&] { return sim::Partition{some_nodes(2, cluster_.nodes - 2), lasts()}; });
     some(2, [&] {
       const std::vector<NodeId> left = some_nodes(2, cluster_.nodes - 2);
@@ -131,12 +139,14 @@ class Drawing {
       while (at < heal_) {
         core::Prng work = own.fork(static_cast<std::uint64_t>(at.count()));
         if (auto ask = trial_.draw_work(id, work)) add(at, sim::Ask{id, std::move(*ask)});
-        at += is_busy(at) ? length_of(own, ms(1), ms(4)) : length_of(own, ms(5), ms(50));
+        at += system_.slowdown *
+              (is_busy(at) ? length_of(own, ms(1), ms(4)) : length_of(own, ms(5), ms(50)));
       }
     }
   }
 
   core::Prng prng_;
+  const System& system_;
   const Trial& trial_;
   sim::Cluster cluster_;
   bool power_;
@@ -147,6 +157,10 @@ class Drawing {
 
 }  // namespace
 
+bool has_power_failures(const System& system, std::uint64_t seed) {
+  return !system.process_faults_only && seed % 2 == 0;
+}
+
 sim::Plan draw_plan(const System& system, std::uint64_t seed) {
   const core::Prng root(seed);
   core::Prng draws = root.fork(1);
@@ -155,7 +169,7 @@ sim::Plan draw_plan(const System& system, std::uint64_t seed) {
   plan.seed = seed;
   plan.options = system.draw_options(draws);
   draw_conditions(draws, plan.conditions);
-  Drawing(root.fork(2), *system.trial(plan.options).value(), seed % 2 == 0, plan).draw();
+  Drawing(root.fork(2), system, *system.trial(plan.options).value(), plan).draw();
   sim::finish(plan);
   return plan;
 }

@@ -1,25 +1,26 @@
-// ./lab torture SYSTEM: real nodes on real disks, clients that keep a book, and a nemesis, in
-// rounds. Exit 0: every round was good; 1: a law was broken; 2: the command line or the plan is
-// wrong; 3: a round could not be run or judged; 130: Ctrl-C.
+// ./lab torture SYSTEM: runs rounds of real nodes, clients and faults, and checks what the clients
+// observe. add_flags() lists the exit codes; 130 means Ctrl-C.
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <spdlog/spdlog.h>
 #include <unistd.h>
 
 #include <CLI/CLI.hpp>
+#include <algorithm>
 #include <chrono>
 #include <cstdio>
 #include <cstdlib>
 #include <filesystem>
 #include <fstream>
 #include <iterator>
+#include <map>
 #include <optional>
 #include <random>
 
 #include "child/asked.hpp"
 #include "history.hpp"
 #include "plan.hpp"
-#include "programs.hpp"
 #include "round.hpp"
 #include "signals.hpp"
 
@@ -41,46 +42,56 @@ struct Asked {
   std::string node;
   std::string core;
   std::string mine;  // the exercise from which ./lab built `core`
+  std::string engine;
+  bool stale_reads = false;
   std::uint32_t hangs_after_s = 120;
   bool keep = false;
 };
 
+std::map<std::string, Declaration> systems_by_name() {
+  std::map<std::string, Declaration> systems;
+  for (const Declaration declaration : declarations()) systems[declaration({}).name] = declaration;
+  return systems;
+}
+
 void add_flags(CLI::App& app, Asked& asked) {
-  app.add_option("system", asked.system, "store or consensus")
+  app.add_option("system", asked.system, "the system to test")
       ->required()
-      ->check(CLI::IsMember({"store", "consensus"}));
+      ->check(CLI::IsMember(systems_by_name()));
   CLI::Option* seconds =
-      app.add_option("--seconds", asked.seconds, "a round that has begun is finished")
+      app.add_option("--seconds", asked.seconds, "start new rounds for this long")
           ->check(CLI::Range(1, 1'000'000))
           ->capture_default_str();
-  app.add_option("--rounds", asked.rounds, "instead: so many rounds")
+  app.add_option("--rounds", asked.rounds, "run this many rounds instead")
       ->check(CLI::Range(1, 1'000'000))
       ->excludes(seconds);
-  CLI::Option* seed = app.add_option("--seed", asked.seed,
-                                     "of the first round; the next has the next. Default: drawn");
-  app.add_option("--plan", asked.plan, "every round does what this file says")
+  CLI::Option* seed =
+      app.add_option("--seed", asked.seed, "the first round's seed (default: random)");
+  app.add_option("--plan", asked.plan, "run this plan in every round")
       ->check(CLI::ExistingFile)
       ->excludes(seed);
-  app.add_option("--folder", asked.folder,
-                 "on the disk that is to be tried. Default: one of this checkout")
+  app.add_option("--folder", asked.folder, "where to keep the nodes' data (default: in .lab)")
       ->multi_option_policy(CLI::MultiOptionPolicy::TakeLast);  // ./lab names one first
-  app.add_flag("--keep", asked.keep, "keep the folders of good rounds, too");
-  app.add_option("--node", asked.node, "another program as node, for example one with a bug");
+  app.add_flag("--keep", asked.keep, "also keep the folders of rounds that passed");
+  app.add_option("--node", asked.node, "run this program as the node, for example one with a bug");
   CLI::Option* core =
       app.add_option("--core", asked.core, "run this command as the core of every node");
   app.add_option("--mine", asked.mine)->needs(core)->group("");
+  CLI::Option* engine =
+      app.add_option("--engine", asked.engine, "test this production engine instead of our nodes")
+          ->excludes(core);
+  app.add_flag("--stale-reads", asked.stale_reads,
+               "use the engine's local reads, which may be stale")
+      ->needs(engine);
   app.add_option("--hangs-after", asked.hangs_after_s,
-                 "seconds without an answer, when all is healed, until a round is given up")
+                 "seconds that pending work may take after the last fault")
       ->check(CLI::Range(1, 86'400))
       ->capture_default_str();
   app.footer(
-      "Each round starts five nodes and draws a plan from its seed: crashes (of the power where "
-      "the "
-      "seed is\neven, so that what was not synced is lost), pauses, partitions; and clients that "
-      "write and read keys\nwithout a pause. A plan is one of the simulator: ./lab sim SYSTEM "
-      "--plan "
-      "FILE runs it there.\n\nExit 0: every round was good; 1: a law was broken; 2: the command "
-      "line or the plan is wrong; 3: a\nround could not be run or judged.");
+      "Each round starts new nodes and generates a plan from its seed: client requests, crashes,\n"
+      "pauses and partitions. With an even seed, crashes also lose unsynced data.\n\n"
+      "Exit codes: 0 every round passed; 1 a check failed; 2 invalid command line or plan;\n"
+      "3 a round could not be run or checked.");
 }
 
 /// What runs goes on, and where a person watches is shown in one line.
@@ -105,21 +116,23 @@ fs::path make_folder(const Asked& asked) {
   const fs::path parent = asked.folder.empty() ? fs::temp_directory_path() : fs::path(asked.folder);
   fs::create_directories(parent);
   std::string name = (fs::absolute(parent) / "torture-XXXXXX").string();
-  if (mkdtemp(name.data()) == nullptr) throw std::runtime_error("cannot make a folder " + name);
+  if (mkdtemp(name.data()) == nullptr) throw std::runtime_error("cannot create the folder " + name);
   return name;
 }
 
 /// Nodes run in the round's folder, but a core's command is relative to the current one.
 std::vector<std::string> node_command(const Asked& asked, const System& system) {
-  const std::string node =
-      asked.node.empty() ? find_program(system.node) : fs::absolute(asked.node);
+  const std::string node = asked.node.empty() ? system.node : fs::absolute(asked.node);
   if (asked.core.empty()) return {node};
   return {node, "--core",
           "cd " + child::in_quotes(fs::current_path().string()) + " && " + asked.core};
 }
 
-/// The flag that selects the same core in another command.
-std::string core_flag(const Asked& asked) {
+/// The flags that select the same core or engine in another command.
+std::string variant_flags(const Asked& asked) {
+  if (!asked.engine.empty()) {
+    return " --engine " + asked.engine + (asked.stale_reads ? " --stale-reads" : "");
+  }
   if (!asked.mine.empty()) return " --mine " + asked.mine;
   return asked.core.empty() ? "" : " --core " + child::in_quotes(asked.core);
 }
@@ -151,18 +164,20 @@ class Torture {
   int run_one() {
     const std::uint64_t seed = seed_ + round_ - 1;
     const auto scenario = given_ ? *given_ : understand(system_, draw_plan(system_, seed)).value();
-    const std::string name = given_ ? fmt::format("round {}", round_)
-                                    : fmt::format("round {}, seed {}, crashes of {}", round_, seed,
-                                                  seed % 2 == 0 ? "the power" : "processes");
+    std::string name = fmt::format("round {}", round_);
+    if (!given_) {
+      const bool power = has_power_failures(system_, seed);
+      name += fmt::format(", seed {}, {}", seed, power ? "power failures" : "process crashes");
+    }
     RoundOptions options{
         .node = node_command(asked_, system_),
         .folder = folder_ / fmt::format("round-{}", round_),
         .hangs_after = std::chrono::seconds(asked_.hangs_after_s),
         .show = [&](const std::string& what) { screen_.show(name + ": " + what); }};
-    const Verdict verdict = run_round(system_, scenario, options);
+    const Verdict verdict = run_round(scenario, options);
     all_.add(verdict.tally);
     if (verdict.is_good()) {
-      screen_.line(fmt::format("{}: good: {}", name, verdict.tally.words()));
+      screen_.line(fmt::format("{}: passed: {}", name, verdict.tally.words()));
       if (!asked_.keep) fs::remove_all(options.folder);
       return good;
     }
@@ -177,10 +192,13 @@ class Torture {
     }
     screen_.line(fmt::format("{}: {}", name, verdict.tally.words()));
     screen_.line(fmt::format("{}: {}", verdict.law, verdict.what));
-    const std::string plan = (folder / "plan.txt").string() + core_flag(asked_);
-    screen_.line(fmt::format("all of it is in {}", folder.string()));
+    const std::string plan = (folder / "plan.txt").string() + variant_flags(asked_);
+    screen_.line(fmt::format("the plan, logs and data are in {}", folder.string()));
     screen_.line(fmt::format("again: ./lab torture {} --plan {}", system_.name, plan));
-    screen_.line(fmt::format("simulated: ./lab sim {} --plan {}", system_.name, plan));
+    if (asked_.engine.empty()) {
+      screen_.line(fmt::format("simulated: ./lab sim {} --plan {}{}", system_.name, plan,
+                               system_.simulator_flags));
+    }
     return verdict.law == no_start || verdict.law == undecided ? not_run : violated;
   }
 
@@ -195,8 +213,16 @@ class Torture {
 };
 
 int run(const Asked& asked) {
-  const System system =
-      asked.system == "store" ? store_system() : consensus_system(!asked.core.empty());
+  const Declaration declaration = systems_by_name().at(asked.system);
+  const std::vector<std::string> engines = declaration({}).engines;
+  if (!asked.engine.empty() && std::ranges::count(engines, asked.engine) == 0) {
+    fmt::print(stderr, "torture: {} cannot be tested on the engine '{}'. {}\n", asked.system,
+               asked.engine,
+               engines.empty() ? "Leave out --engine."
+                               : fmt::format("Choose one of: {}", fmt::join(engines, ", ")));
+    return wrong_usage;
+  }
+  const System system = declaration({!asked.core.empty(), asked.engine, asked.stale_reads});
   std::optional<Scenario> given;
   if (!asked.plan.empty()) {
     std::ifstream in(asked.plan);
@@ -213,7 +239,7 @@ int run(const Asked& asked) {
 }  // namespace
 
 int main(int argc, char** argv) {
-  CLI::App app("Real nodes on real disks under faults, with clients whose book is judged");
+  CLI::App app("Injects faults into real nodes and checks what their clients observe");
   app.name("./lab torture");
   Asked asked;
   add_flags(app, asked);

@@ -42,6 +42,7 @@ Nodes::Nodes(std::vector<std::string> program, fs::path folder, const Scenario& 
     : program_(std::move(program)),
       folder_(std::move(folder)),
       trial_(*scenario.trial),
+      has_links_(scenario.has_links),
       sync_(scenario.plan.conditions.sync_min) {
   std::set<std::uint16_t> taken;
   const auto next_port = [&] { return *taken.insert(free_port(taken)).first; };
@@ -67,24 +68,8 @@ fs::path Nodes::log_of(core::NodeId id) const {
 }
 
 std::vector<std::string> Nodes::command(core::NodeId id, bool power) const {
-  std::string peers;
-  for (const core::Peer& peer : trial_.members(id)) {
-    peers +=
-        fmt::format("{}{}={}", peers.empty() ? "" : ",", peer.id.value, addresses_.at(peer.id));
-  }
-  const std::string& address = addresses_.at(id);
   std::vector<std::string> words = program_;
-  words.insert(words.end(), {"--lab", "--data-dir", folder_of(id).string()});
-  const auto flag = [&](const char* name, const std::string& value) {
-    words.insert(words.end(), {name, value});
-  };
-  flag("--id", std::to_string(id.value));
-  flag("--port", std::to_string(port(id)));
-  flag("--peer-port", address.substr(address.rfind(':') + 1));
-  flag("--sync-us", std::to_string(sync_.count()));
-  if (!peers.empty()) flag("--peers", peers);
-  if (power) words.emplace_back("--lose-unsynced");
-  const std::vector<std::string> own = trial_.flags(id);
+  const Flags own = trial_.flags({id, folder_of(id), port(id), addresses_, sync_, power});
   words.insert(words.end(), own.begin(), own.end());
   return words;
 }
@@ -133,7 +118,9 @@ bool Nodes::tell(core::NodeId id, const std::string& order) const {
   return answer && answer->starts_with("ok");
 }
 
-bool Nodes::is_ready(core::NodeId id) const { return runs(id) && tell(id, "faults"); }
+bool Nodes::is_ready(core::NodeId id) const {
+  return runs(id) && lab::answers_http(port(id), "/health", answer_limit);
+}
 
 bool Nodes::tell_links_of(core::NodeId id) {
   Node& node = this->node(id);
@@ -163,6 +150,7 @@ bool Nodes::tell_links_of(core::NodeId id) {
 }
 
 bool Nodes::tell_links() {
+  if (!has_links_) return true;
   bool all_know = true;
   for (const core::NodeId id : all_) {
     const Node& node = this->node(id);
@@ -182,7 +170,7 @@ std::optional<std::string> Nodes::find_dead() {
     if (node.pid == 0 || waitpid(node.pid, &status, WNOHANG) != node.pid) continue;
     node.pid = 0;
     std::string told =
-        fmt::format("node {} ended unasked, by {}", id.value, lab::how_it_ended(status));
+        fmt::format("node {} exited unexpectedly, with {}", id.value, lab::how_it_ended(status));
     for (const std::string& line : lab::last_lines(log_of(id), shown_lines))
       told += "\n  | " + line;
     return told;
@@ -192,7 +180,9 @@ std::optional<std::string> Nodes::find_dead() {
 
 std::vector<std::string> Nodes::servers() const {
   std::vector<std::string> servers;
-  for (const core::NodeId id : all_) servers.push_back(local(port(id)));
+  for (const core::NodeId id : all_) {
+    if (id.value > trial_.cluster().closed_nodes) servers.push_back(local(port(id)));
+  }
   return servers;
 }
 

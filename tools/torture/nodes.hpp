@@ -52,17 +52,15 @@ class Nodes {
   /// nothing is left to tell.
   bool tell_links();
 
-  /// Whether it takes orders, and so has opened its ports.
+  /// Whether it responds to GET /health.
   bool is_ready(core::NodeId id) const;
   /// Of a node that ended unasked: how, and the end of its log.
   std::optional<std::string> find_dead();
 
-  std::vector<std::string> servers() const;  // "host:port" of each node's HTTP
+  std::vector<std::string> servers() const;  // "host:port" of each node that accepts clients
   const Addresses& addresses() const { return addresses_; }
   std::uint16_t port(core::NodeId id) const { return node(id).port; }
   std::filesystem::path log_of(core::NodeId id) const;
-  /// That clients change and read.
-  std::vector<std::string> keys() const { return trial_.keys(); }
 
  private:
   struct Node {
@@ -85,6 +83,7 @@ class Nodes {
   std::vector<std::string> program_;
   std::filesystem::path folder_;
   const Trial& trial_;
+  bool has_links_;       // that can be blocked and delayed
   core::Duration sync_;  // of a disk, at least
   std::vector<core::NodeId> all_;
   std::vector<Node> nodes_;

@@ -14,13 +14,18 @@ namespace {
 struct Impossible {
   using Why = std::optional<std::string>;
 
+  bool process_faults_only = false;
+
   Why operator()(const sim::Crash& crash) const {
-    if (!crash.at_sync) return {};
-    return "a real disk does not tell when it is at a sync; at_sync=false can be done";
+    if (crash.at_sync) return "a real crash cannot be timed to hit a sync; use at_sync=false";
+    if (!crash.power || !process_faults_only) return {};
+    return "this engine cannot simulate a power failure; use power=false";
   }
+  Why operator()(const sim::Partition&) const { return partitions(); }
+  Why operator()(const sim::Bridge&) const { return partitions(); }
   Why operator()(const sim::Pause& pause) const {
     if (!pause.inside) return {};
-    return "a signal does not know where in a turn a node is; inside=false can be done";
+    return "a real pause cannot be timed to hit a turn; use inside=false";
   }
   Why operator()(const sim::ClockRate&) const { return clocks(); }
   Why operator()(const sim::ClockJump&) const { return clocks(); }
@@ -41,9 +46,9 @@ struct Impossible {
   Why operator()(const sim::Restore&) const { return mistakes(); }
   Why operator()(const sim::Move&) const { return mistakes(); }
   Why operator()(const sim::OtherList&) const { return mistakes(); }
-  Why operator()(const sim::OneWay&) const { return "a node blocks a link in both directions"; }
+  Why operator()(const sim::OneWay&) const { return "real nodes block a link in both directions"; }
   Why operator()(const sim::ClientPartition&) const {
-    return "nothing stands between a client and a node that could hold back what they say";
+    return "there is no proxy between a client and a node that could drop their traffic";
   }
   template <class Possible>
   Why operator()(const Possible&) const {
@@ -51,10 +56,14 @@ struct Impossible {
   }
 
  private:
-  static Why clocks() { return "all real nodes have the clock of this machine"; }
-  static Why disks() { return "a real disk fails when it likes to"; }
-  static Why mistakes() { return "tests/real tries what people do to real nodes"; }
-  static Why messages() { return "TCP neither loses, nor repeats, nor reorders messages"; }
+  Why partitions() const {
+    if (!process_faults_only) return {};
+    return "this engine's nodes can be killed and paused, but not partitioned";
+  }
+  static Why clocks() { return "all real nodes share this machine's clock"; }
+  static Why disks() { return "faults cannot be injected into a real disk"; }
+  static Why mistakes() { return "operator errors are not injected into real nodes"; }
+  static Why messages() { return "TCP does not lose, duplicate or reorder messages"; }
 };
 
 std::unexpected<std::string> wrong_line(const sim::Line& line, const std::string& why) {
@@ -96,12 +105,19 @@ std::expected<Scenario, std::string> understand(const System& system, sim::Plan 
     return std::unexpected("options: " + wrong);
   }
   Scenario scenario{std::move(plan), std::move(*trial), std::vector<Script>(cluster.clients), {}};
+  scenario.has_links = cluster.nodes > 1 && !system.process_faults_only;
   for (std::uint32_t i = 0; i < cluster.clients; ++i) scenario.scripts[i].client = {i + 1};
   for (const sim::Line& line : scenario.plan.lines) {
+    const auto* heal = std::get_if<sim::Heal>(&line.action);
+    if (heal != nullptr && system.process_faults_only && !heal->rest_down &&
+        heal->nodes.size() < cluster.nodes) {
+      return wrong_line(line,
+                        "this engine cannot be partitioned; heal all nodes or use rest_down=true");
+    }
     const std::string wrong = sim::misfit(line, cluster);
     if (!wrong.empty()) return wrong_line(line, wrong);
-    if (const auto why = std::visit(Impossible(), line.action)) {
-      return wrong_line(line, *why + ". Take the line out, or run the plan in the simulator.");
+    if (const auto why = std::visit(Impossible{system.process_faults_only}, line.action)) {
+      return wrong_line(line, *why + ". Remove the line, or run the plan in the simulator.");
     }
     if (auto taken = take(line, scenario); !taken) return std::unexpected(taken.error());
   }

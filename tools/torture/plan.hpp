@@ -16,9 +16,11 @@
 
 namespace torture {
 
-/// The plan of a seed: five nodes, clients that ask without a pause, and faults that real machines
-/// can have. Where the seed is even each crash is one of the power.
+/// The plan of a seed: a steady stream of requests, and faults that the system's nodes support.
 sim::Plan draw_plan(const System& system, std::uint64_t seed);
+
+/// Whether the crashes in that plan are power failures.
+bool has_power_failures(const System& system, std::uint64_t seed);
 
 /// What one client does, and what is done to it.
 struct Script {
@@ -35,6 +37,7 @@ struct Scenario {
   std::shared_ptr<const Trial> trial;
   std::vector<Script> scripts;  // client n's is [n - 1]
   core::Duration heal{};
+  bool has_links = false;  // the nodes have peers, and accept commands to block and delay them
 };
 
 /// The error says what real machines cannot do, or the simulator would not take: it names the line.

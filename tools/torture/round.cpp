@@ -19,19 +19,19 @@ namespace torture {
 namespace {
 
 constexpr std::chrono::milliseconds look_every(10);
+constexpr std::chrono::minutes longest_start(2);
 
 class Round {
  public:
-  Round(const System& system, const Scenario& scenario, const RoundOptions& options)
-      : system_(system),
-        scenario_(scenario),
+  Round(const Scenario& scenario, const RoundOptions& options)
+      : scenario_(scenario),
         options_(options),
         nodes_(options.node, options.folder, scenario),
         nemesis_(scenario, nodes_) {}
 
   Verdict run() {
     start_nodes() && let_clients_ask() && see_whether_nodes_agree();
-    count();
+    if (clients_) verdict_.tally = tally();
     if (verdict_.law != interrupted && verdict_.law != no_start) judge_history();
     return std::move(verdict_);
   }
@@ -48,7 +48,7 @@ class Round {
 
   /// Waits a little. False when the round is over before its time.
   bool go_on() {
-    if (wait_for_signal(look_every)) return wrong(interrupted, "a signal came");
+    if (wait_for_signal(look_every)) return wrong(interrupted, "received a signal");
     if (const auto dead = nodes_.find_dead()) return wrong("node-ended", *dead);
     return true;
   }
@@ -60,8 +60,12 @@ class Round {
     for (const core::NodeId id : nodes_.all()) {
       if (auto started = nemesis_.start(id); !started) return wrong(no_start, started.error());
     }
+    const core::Duration give_up_at = now() + longest_start;
     for (const core::NodeId id : nodes_.all()) {
       while (!nodes_.is_ready(id)) {
+        if (now() > give_up_at) {
+          return wrong(no_start, fmt::format("node {} does not respond to GET /health", id.value));
+        }
         if (const auto dead = nodes_.find_dead()) return wrong(no_start, *dead);
         if (!go_on()) return false;
       }
@@ -73,7 +77,7 @@ class Round {
   bool let_clients_ask() {
     begin_ = net::read_clocks().mono;
     const Surroundings surroundings{begin_, nodes_.servers(), nodes_.addresses()};
-    clients_ = scenario_.trial->start_clients(scenario_, surroundings, progress_);
+    clients_ = scenario_.trial->start_clients(scenario_, surroundings);
     const bool good = break_things();
     if (auto ended = clients_->stop(); !ended) return wrong(no_start, ended.error());
     return good;
@@ -81,20 +85,20 @@ class Round {
 
   bool break_things() {
     const core::Duration give_up_at = scenario_.heal + options_.hangs_after;
-    while (progress_.clients_done < scenario_.scripts.size()) {
-      if (!go_on()) return false;
+    while (go_on()) {
       if (auto acted = nemesis_.act(now()); !acted) return wrong(no_start, acted.error());
-      if (now() > give_up_at) return wrong("liveness", what_hangs());
+      const std::optional<std::string> pending = clients_->pending();
+      const bool is_overdue = pending && now() > give_up_at;
+      if (is_overdue) clients_->give_up();
+      if (auto found = clients_->violation()) return wrong(found->checker, found->what);
+      if (is_overdue) {
+        return wrong("liveness", fmt::format("{} s after the last fault, {}",
+                                             options_.hangs_after.count(), *pending));
+      }
+      if (!pending && nemesis_.has_healed()) return true;
       show_progress();
     }
-    return true;
-  }
-
-  std::string what_hangs() const {
-    const std::size_t clients = scenario_.scripts.size();
-    return fmt::format(
-        "{} s after the faults have stopped, {} of {} clients have no answer to their work yet",
-        options_.hangs_after.count(), clients - progress_.clients_done, clients);
+    return false;
   }
 
   void show_progress() {
@@ -104,25 +108,26 @@ class Round {
     const auto seconds = [](core::Duration length) {
       return std::chrono::duration_cast<std::chrono::seconds>(length).count();
     };
-    Tally tally{progress_.ok, progress_.fail, progress_.info, nemesis_.faults()};
     const std::string where =
-        nemesis_.has_healed() ? "all is healed"
+        nemesis_.has_healed() ? "healed"
                               : fmt::format("{} of {} s", seconds(time), seconds(scenario_.heal));
-    options_.show(where + ": " + tally.words());
+    options_.show(where + ": " + tally().words());
   }
 
   bool see_whether_nodes_agree() {
+    const std::optional<Replicas> replicas = scenario_.trial->replicas();
+    if (!replicas) return true;
     options_.show("comparing the nodes");
     const auto& whole = nemesis_.whole();
     const core::Duration give_up_at = now() + options_.hangs_after;
-    while (!are_level(system_, nodes_, whole)) {
+    while (!are_level(*replicas, nodes_, whole)) {
       if (!go_on()) return false;
       if (now() > give_up_at) {
-        return wrong("liveness", "nodes that are whole do not come level");
+        return wrong("liveness", "the healed nodes do not catch up with each other");
       }
     }
-    if (auto difference = find_difference(system_, nodes_, whole)) {
-      return wrong(system_.same, std::move(*difference));
+    if (auto difference = find_difference(*replicas, nodes_, whole)) {
+      return wrong(replicas->checker, std::move(*difference));
     }
     if (auto second = find_second_leader(nodes_)) {
       return wrong("election-safety", std::move(*second));
@@ -130,27 +135,24 @@ class Round {
     return true;
   }
 
-  void count() {
-    Tally& tally = verdict_.tally;
-    tally = {progress_.ok, progress_.fail, progress_.info, nemesis_.faults()};
-    if (!clients_) return;
-    for (const auto& [fault, times] : clients_->faults()) tally.faults[fault] += times;
+  Tally tally() const {
+    Tally tally = clients_->tally();
+    tally.add({.faults = nemesis_.faults()});
+    return tally;
   }
 
   void judge_history() {
     if (!clients_) return;
-    options_.show("judging what clients saw");
+    options_.show("checking the history");
     if (auto found = clients_->judge(options_.folder)) wrong(found->checker, found->what);
   }
 
-  const System& system_;
   const Scenario& scenario_;
   const RoundOptions& options_;
   Nodes nodes_;
   Nemesis nemesis_;
   core::Instant begin_;
   core::Duration shown_until_{0};
-  Progress progress_;
   std::unique_ptr<Clients> clients_;  // once nodes run
   Verdict verdict_;
 };
@@ -165,7 +167,7 @@ void Tally::add(const Tally& other) {
 }
 
 std::string Tally::words() const {
-  std::string text = fmt::format("{} answered, {} refused, {} unknown", with_commas(ok),
+  std::string text = fmt::format("{} succeeded, {} rejected, {} unknown", with_commas(ok),
                                  with_commas(fail), with_commas(info));
   std::string separator = "; ";
   for (const auto& [fault, times] : faults) {
@@ -175,10 +177,10 @@ std::string Tally::words() const {
   return text;
 }
 
-Verdict run_round(const System& system, const Scenario& scenario, const RoundOptions& options) {
+Verdict run_round(const Scenario& scenario, const RoundOptions& options) {
   std::filesystem::create_directories(options.folder);
   std::ofstream(options.folder / "plan.txt") << sim::print(scenario.plan);
-  return Round(system, scenario, options).run();
+  return Round(scenario, options).run();
 }
 
 }  // namespace torture

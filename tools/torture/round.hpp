@@ -2,28 +2,14 @@
 #pragma once
 
 #include <chrono>
-#include <cstdint>
 #include <filesystem>
 #include <functional>
-#include <map>
-#include <optional>
 #include <string>
 #include <vector>
 
 #include "plan.hpp"
 
 namespace torture {
-
-struct Tally {
-  std::uint64_t ok = 0;
-  std::uint64_t fail = 0;  // surely not done
-  std::uint64_t info = 0;  // nobody knows
-  std::map<sim::Fault, std::uint64_t> faults;
-
-  void add(const Tally& other);
-  /// "1,204 answered, 3 refused, 17 unknown; crash 4, pause 1"
-  std::string words() const;
-};
 
 /// A law that was broken, or what else went wrong: its name, and what is to be told.
 struct Verdict {
@@ -44,6 +30,6 @@ struct RoundOptions {
   std::function<void(const std::string&)> show;  // the state of things, now and then
 };
 
-Verdict run_round(const System& system, const Scenario& scenario, const RoundOptions& options);
+Verdict run_round(const Scenario& scenario, const RoundOptions& options);
 
 }  // namespace torture

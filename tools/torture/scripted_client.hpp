@@ -1,8 +1,5 @@
-// A client of the cluster: the core that the simulator's clients have (client.hpp), on real
-// sockets. It does what its script says, when that says so, and its book keeps what it asked and
-// was told.
-//
-// A system S names its `Workload` (of the simulator), the `Api` of its clients, and their `Book`.
+// A system's client core, the same as in the simulator, on real sockets. It follows its script and
+// reports everything that it sends and receives to the round's checker. declare.hpp describes `S`.
 #pragma once
 
 #include <algorithm>
@@ -10,6 +7,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <mutex>
 #include <optional>
 #include <string>
 #include <thread>
@@ -17,17 +15,19 @@
 #include <variant>
 #include <vector>
 
-#include "net/client_loop.hpp"
+#include "checker.hpp"
 #include "net/clocks.hpp"
 #include "plan.hpp"
 #include "sim/text.hpp"
+#include "web_socket_loop.hpp"
 
 namespace torture {
 
 /// Each client begins with another node, so that some ask followers.
 inline net::ClientOptions loop_options(sim::ClientId client, std::uint32_t request_timeout_ms,
                                        std::vector<std::string> servers) {
-  std::ranges::rotate(servers, servers.begin() + client.value % servers.size());
+  const auto first = static_cast<std::ptrdiff_t>(client.value % servers.size());
+  std::ranges::rotate(servers, servers.begin() + first);
   net::ClientOptions loop;
   loop.servers = std::move(servers);
   loop.connect_timeout_ms = request_timeout_ms;
@@ -36,27 +36,31 @@ inline net::ClientOptions loop_options(sim::ClientId client, std::uint32_t reque
   return loop;
 }
 
+/// What the clients' threads share.
+template <class Protocol>
+struct Shared {
+  mutable std::mutex mutex;
+  std::unique_ptr<Checker<Protocol>> checker;
+  std::size_t healed = 0;  // clients that have submitted their work for after the heal
+};
+
 template <class S>
-class ScriptedClient final : private net::ClientDriver {
+class ScriptedClient final : private PushDriver {
  public:
-  using Workload = typename S::Workload;
-  using Core = typename Workload::Client;
+  using Core = typename S::Client;
   using Protocol = typename Core::Protocol;
   using Work = typename Protocol::Work;
-  using Outcome = typename Protocol::Outcome;
 
-  ScriptedClient(const Script& script, std::uint64_t seed,
-                 const typename Workload::Options& options, core::Duration heal,
-                 const Surroundings& surroundings, Progress& progress)
-      : script_(script),
-        seed_(seed),
+  ScriptedClient(const S& system, const typename S::Options& options, const Scenario& scenario,
+                 const Script& script, const Surroundings& surroundings, Shared<Protocol>& shared)
+      : id_(script.client),
+        seed_(scenario.plan.seed + id_.value),
         options_(options),
         begin_(surroundings.begin),
-        progress_(progress),
-        book_(script.client, progress),
-        api_(S::api(surroundings)),
-        loop_(loop_options(script.client, options.request_timeout_ms, surroundings.servers),
-              *this) {
+        shared_(shared),
+        api_(system.api(surroundings)),
+        loop_(S::loop(loop_options(id_, S::timeout_ms(options), surroundings.servers), *this)),
+        prng_(seed_) {
     start();
     for (const auto& [when, ask] : script.asks) {
       at(when, [this, &ask] { submit(sim::from_text<Work>(ask).value()); });
@@ -65,21 +69,30 @@ class ScriptedClient final : private net::ClientDriver {
       at(when,
          [this, &fault] { std::visit([this](const auto& one) { this->suffer(one); }, fault); });
     }
-    at(heal, [this] { this->heal(); });
+    at(scenario.heal, [this] { this->heal(); });
   }
 
-  /// On a thread of its own: until all fresh work of the heal is done, or stop().
+  /// On a thread of its own, until stop().
   void run() { ended_ = loop_.run(); }
   /// From any thread.
   void stop() { loop_.stop(); }
-
-  /// Once run() has returned, these too: why it could not go on, if it could not.
+  /// Once run() has returned: why it could not go on, if it could not.
   const std::expected<void, std::string>& ended() const { return ended_; }
-  const typename S::Book& book() const { return book_; }
-  /// How often each fault had an effect.
-  const std::map<sim::Fault, std::uint64_t>& faults() const { return faults_; }
 
  private:
+  /// The clock is read under the lock, so that the checker sees events in the order of their times.
+  template <class Event>
+  void report(void (Checker<Protocol>::*on)(const core::Now&, sim::ClientId, const Event&),
+              const Event& event) {
+    const std::scoped_lock lock(shared_.mutex);
+    std::invoke(on, *shared_.checker, net::read_clocks(), id_, event);
+  }
+
+  void count(sim::Fault fault) {
+    const std::scoped_lock lock(shared_.mutex);
+    ++shared_.checker->tally.faults[fault];
+  }
+
   // ---- What the script says
 
   void at(core::Duration when, std::function<void()> then) {
@@ -89,37 +102,40 @@ class ScriptedClient final : private net::ClientDriver {
 
   void start() {
     if (core_) return;
-    const std::uint64_t seed = seed_ + script_.client.value + 1'000 * starts_++;
-    core_ = Workload::client(options_, script_.client, seed);
+    core_ = S::client(options_, id_, seed_ + 1'000 * starts_++);
     if (connected_) inputs_.emplace_back(core::Connected{});
   }
 
   /// What is asked of a client that has crashed is lost.
   void submit(Work work) {
-    if (core_) inputs_.emplace_back(core::Submit<Protocol>{std::move(work)});
+    if (!core_) return;
+    const std::scoped_lock lock(shared_.mutex);
+    shared_.checker->on_submit(id_, work);
+    inputs_.emplace_back(core::Submit<Protocol>{std::move(work)});
   }
 
   void suffer(const sim::Cut&) {
     if (!connected_) return;
-    ++faults_[sim::Fault::cut];
+    count(sim::Fault::cut);
     cut_ = true;
   }
 
   /// It forgets everything; what it had asked may still be carried out.
   void suffer(const sim::ClientCrash& crash) {
     if (!core_) return;
-    ++faults_[sim::Fault::client_crash];
+    count(sim::Fault::client_crash);
     core_.reset();
     inputs_.clear();
     asked_.clear();
-    book_.crash(net::read_clocks().mono);
     cut_ = connected_;
     loop_.after(crash.down, [this] { start(); });
+    const std::scoped_lock lock(shared_.mutex);
+    shared_.checker->on_client_crash(net::read_clocks(), id_);
   }
 
   void suffer(const sim::ClientPause& pause) {
     if (!core_) return;
-    ++faults_[sim::Fault::client_pause];
+    count(sim::Fault::client_pause);
     ++paused_;
     loop_.after(pause.lasts, [this] { --paused_; });
   }
@@ -127,11 +143,9 @@ class ScriptedClient final : private net::ClientDriver {
   void heal() {
     start();
     std::uint32_t number = 0;
-    while (auto work = Workload::fresh_work(options_, script_.client, number)) {
-      submit(std::move(*work));
-      ++number;
-    }
-    fresh_left_ = number;
+    while (auto work = S::fresh_work(options_, id_, number++)) submit(std::move(*work));
+    const std::scoped_lock lock(shared_.mutex);
+    ++shared_.healed;
   }
 
   // ---- Between the loop and the core
@@ -152,8 +166,18 @@ class ScriptedClient final : private net::ClientDriver {
     core::Answer<Protocol> answer{request, std::unexpected(core::CallError::unknown)};
     answer.result =
         called ? api_.result(asked.mapped(), *called) : std::unexpected(called.error().error);
-    book_.answer(net::read_clocks().mono, answer);
+    report(&Checker<Protocol>::on_answer, answer);
     inputs_.emplace_back(std::move(answer));
+  }
+
+  bool on_push([[maybe_unused]] std::string_view text) override {
+    if constexpr (requires { api_.event(text); }) {
+      auto event = api_.event(text);
+      if (event && core_) inputs_.emplace_back(core::Pushed<Protocol>{*event});
+      return event.has_value();
+    } else {
+      return false;
+    }
   }
 
   std::optional<core::Instant> next_timeout() const override {
@@ -163,43 +187,40 @@ class ScriptedClient final : private net::ClientDriver {
   bool has_inputs() const override { return cut_ || (awake() && !inputs_.empty()); }
 
   void turn(const core::Now& now, net::ClientOutbox& outbox) override {
+    // The core sends nothing more on a connection that is being cut.
     outbox.reconnect = std::exchange(cut_, false);
-    if (!awake()) return;
-    for (const auto& input : std::exchange(inputs_, {})) core_->step(now, input, ready_);
+    if (outbox.reconnect || !awake()) return;
+    core::ClientReady<Protocol> ready;
+    for (const auto& input : std::exchange(inputs_, {})) core_->step(now, input, ready);
     if (const auto due = core_->next_timeout(); due && *due <= now.mono) {
-      core_->step(now, core::Timeout{}, ready_);
+      core_->step(now, core::Timeout{}, ready);
     }
-    const auto ready = std::exchange(ready_, {});
-    outbox.reconnect = outbox.reconnect || ready.reconnect;
-    for (const Outcome& outcome : ready.outcomes) learn(now, outcome);
+    outbox.reconnect = ready.reconnect;
+    for (const auto& outcome : ready.outcomes) learn(outcome);
     for (const auto& call : ready.calls) {
       outbox.calls.push_back({call.request, api_.request(call.command)});
       asked_.emplace(call.request, call.command);
-      book_.call(now.mono, call);
+      report(&Checker<Protocol>::on_call, call);
     }
   }
 
-  void learn(const core::Now& now, const Outcome& outcome) {
-    book_.outcome(now.mono, outcome);
-    if (outcome.number < S::first_fresh_number) return;
-    for (auto& reaction : Workload::react(options_, script_.client, outcome, prng_)) {
-      return loop_.after(reaction.after, [this, work = reaction.work] { submit(work); });
+  void learn(const typename Protocol::Outcome& outcome) {
+    report(&Checker<Protocol>::on_outcome, outcome);
+    for (auto& reaction : S::react(options_, id_, outcome, prng_)) {
+      loop_.after(reaction.after, [this, work = std::move(reaction.work), start = starts_] {
+        if (start == starts_) submit(work);
+      });
     }
-    if (--fresh_left_ > 0) return;
-    ++progress_.clients_done;
-    loop_.stop();
   }
 
   bool awake() const { return core_.has_value() && paused_ == 0; }
 
-  const Script& script_;
+  sim::ClientId id_;
   std::uint64_t seed_;
-  const typename Workload::Options& options_;
+  const typename S::Options& options_;
   core::Instant begin_;
-  Progress& progress_;
-  typename S::Book book_;
+  Shared<Protocol>& shared_;
   typename S::Api api_;
-  net::ClientLoop loop_;
 
   std::optional<Core> core_;  // none: it has crashed
   std::uint64_t starts_ = 0;
@@ -208,23 +229,23 @@ class ScriptedClient final : private net::ClientDriver {
   bool connected_ = false;
   bool cut_ = false;  // the connection is to be broken
   std::vector<core::ClientInput<Protocol>> inputs_;
-  core::ClientReady<Protocol> ready_;
   std::map<core::RequestId, typename Protocol::Command> asked_;  // and not answered yet
-  std::uint32_t fresh_left_ = 0;
-  core::Prng prng_{0};  // that react() wants
-  std::map<sim::Fault, std::uint64_t> faults_;
+
+  typename S::Loop loop_;
+  core::Prng prng_;
 };
 
 /// All of them, each on a thread of its own.
 template <class S>
 class ScriptedClients final : public Clients {
  public:
-  ScriptedClients(const Scenario& scenario, const typename S::Workload::Options& options,
-                  const Surroundings& surroundings, Progress& progress)
+  ScriptedClients(const S& system, const typename S::Options& options, const Scenario& scenario,
+                  const Surroundings& surroundings)
       : begin_(surroundings.begin) {
+    shared_.checker = std::make_unique<typename S::Checker>(options);
     for (const Script& script : scenario.scripts) {
-      clients_.push_back(std::make_unique<ScriptedClient<S>>(
-          script, scenario.plan.seed, options, scenario.heal, surroundings, progress));
+      clients_.push_back(std::make_unique<ScriptedClient<S>>(system, options, scenario, script,
+                                                             surroundings, shared_));
     }
     for (const auto& client : clients_) {
       threads_.emplace_back([one = client.get()] { one->run(); });
@@ -234,6 +255,27 @@ class ScriptedClients final : public Clients {
   ScriptedClients& operator=(const ScriptedClients&) = delete;
   ~ScriptedClients() override { end(); }
 
+  Tally tally() const override {
+    const std::scoped_lock lock(shared_.mutex);
+    return shared_.checker->tally;
+  }
+
+  std::optional<sim::Finding> violation() const override {
+    const std::scoped_lock lock(shared_.mutex);
+    return shared_.checker->violation();
+  }
+
+  std::optional<std::string> pending() const override {
+    const std::scoped_lock lock(shared_.mutex);
+    if (shared_.healed < clients_.size()) return "a client has not finished its script";
+    return shared_.checker->pending();
+  }
+
+  void give_up() override {
+    const std::scoped_lock lock(shared_.mutex);
+    shared_.checker->give_up();
+  }
+
   std::expected<void, std::string> stop() override {
     end();
     for (const auto& client : clients_) {
@@ -242,18 +284,8 @@ class ScriptedClients final : public Clients {
     return {};
   }
 
-  std::map<sim::Fault, std::uint64_t> faults() const override {
-    std::map<sim::Fault, std::uint64_t> all;
-    for (const auto& client : clients_) {
-      for (const auto& [fault, times] : client->faults()) all[fault] += times;
-    }
-    return all;
-  }
-
   std::optional<sim::Finding> judge(const std::filesystem::path& folder) const override {
-    std::vector<const typename S::Book*> books;
-    for (const auto& client : clients_) books.push_back(&client->book());
-    return S::judge(books, begin_, folder);
+    return shared_.checker->judge(begin_, folder);
   }
 
  private:
@@ -263,63 +295,9 @@ class ScriptedClients final : public Clients {
   }
 
   core::Instant begin_;
+  Shared<typename S::Client::Protocol> shared_;
   std::vector<std::unique_ptr<ScriptedClient<S>>> clients_;
   std::vector<std::jthread> threads_;
-};
-
-/// A system S as a round wants it.
-template <class S>
-class TrialOf final : public Trial {
- public:
-  using Workload = typename S::Workload;
-  using Options = typename Workload::Options;
-  using Work = typename Workload::Client::Protocol::Work;
-
-  static std::string draw_options(core::Prng& prng) { return sim::to_text(S::draw_options(prng)); }
-
-  static std::expected<std::shared_ptr<const Trial>, std::string> make(const std::string& text) {
-    const auto options = sim::from_text<Options>(text);
-    if (!options) return std::unexpected(options.error());
-    return std::make_shared<TrialOf>(*options);
-  }
-
-  explicit TrialOf(const Options& options) : options_(options) {}
-
-  sim::Cluster cluster() const override { return Workload::cluster(options_); }
-
-  std::optional<std::string> draw_work(sim::ClientId client, core::Prng& prng) const override {
-    const Work work = Workload::draw_work(options_, client, prng);
-    if (!S::has_a_path(work)) return std::nullopt;
-    return sim::to_text(work);
-  }
-
-  std::expected<void, std::string> check_work(const std::string& work) const override {
-    const auto read = sim::from_text<Work>(work);
-    if (!read) return std::unexpected(read.error());
-    return {};
-  }
-
-  std::vector<std::string> keys() const override {
-    std::vector<std::string> keys;
-    for (std::uint32_t key = 0; key < options_.keys; ++key) keys.push_back(S::key_name(key));
-    return keys;
-  }
-
-  std::vector<core::Peer> members(core::NodeId node) const override {
-    return Workload::config(options_, node).members;
-  }
-
-  std::vector<std::string> flags(core::NodeId node) const override {
-    return S::flags(Workload::config(options_, node));
-  }
-
-  std::unique_ptr<Clients> start_clients(const Scenario& scenario, const Surroundings& surroundings,
-                                         Progress& progress) const override {
-    return std::make_unique<ScriptedClients<S>>(scenario, options_, surroundings, progress);
-  }
-
- private:
-  Options options_;
 };
 
 }  // namespace torture

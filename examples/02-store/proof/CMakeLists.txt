@@ -11,6 +11,7 @@ endif()
 
 lab_any_core_simulator(store store.hpp Store)
 lab_stage_simulators(store store Store)
+lab_torture(store NODE store_node SOURCES torture.cpp LINKS store_http store_proof)
 lab_program(store_stdio SOURCES stdio_main.cpp LINKS store_core store_lines)
 
 # store_stage(STAGE NODES FOUND): what the simulator finds in a stage, as stages/README.md tells it.

@@ -11,6 +11,7 @@ endif()
 
 lab_any_core_simulator(chat chat.hpp Chat)
 lab_stage_simulators(chat chat Chat)
+lab_torture(chat NODE chat_node SOURCES torture.cpp LINKS chat_proof wire_json)
 
 lab_test(chat_messages_test SOURCES messages_test.cpp sessions_test.cpp rooms_test.cpp client_test.cpp
   LINKS chat_core wire_json)

@@ -53,7 +53,7 @@ class Links(LabTest):
     def test_without_a_leader_there_is_none_to_isolate(self):
         nobody = self.lab("isolate", "leader")
         self.assertEqual(nobody.returncode, 1)
-        self.assertIn("nobody leads right now", nobody.stderr)
+        self.assertIn("no leader right now", nobody.stderr)
 
     def test_a_delay_stands_at_both_ends_and_beside_a_cut(self):
         self.lab_ok("isolate", "4")
@@ -76,7 +76,7 @@ class Links(LabTest):
     def test_a_node_that_does_not_run_is_not_told_and_this_is_said(self):
         self.lab_ok("kill", "node-3")
         wait_for(lambda: self.processes()["node-3"]["state"] == "died", "the death of node-3")
-        self.assertIn("node-3 does not run, so it was not told", self.lab_ok("isolate", "1"))
+        self.assertIn("node-3 is not running, so it is unchanged", self.lab_ok("isolate", "1"))
         self.assertEqual(self.faults(), ["block 2,3,4", "block 1", "", "block 1"])
         self.lab_ok("restart", "node-3")
         self.wait_for_nodes(3)
@@ -88,7 +88,7 @@ class Links(LabTest):
 
     def test_a_paused_node_is_told_and_does_so_once_it_goes_on(self):
         self.lab_ok("pause", "node-2")
-        self.assertIn("node-2 is paused and does so once it resumes", self.lab_ok("isolate", "1"))
+        self.assertIn("node-2 is paused, and will apply this when it resumes", self.lab_ok("isolate", "1"))
         self.assertEqual(self.faults(), ["block 2,3,4", "", "block 1", "block 1"])
         self.lab_ok("resume", "node-2")
         wait_for(lambda: self.faults()[1] == "block 1", "the order at the node that was paused")
@@ -100,7 +100,7 @@ class Links(LabTest):
             (("partition", "1", "/", "2,9"), 1, "no node '9'"),
             (("delay", "1", "0", "5"), 1, "no node '0'"),
             (("partition", "1,2", "/", "node-1"), 2, "node-1 is named twice"),
-            (("partition", "1,2,3,4"), 2, "nothing is cut"),
+            (("partition", "1,2,3,4"), 2, "there is no partition"),
             (("partition", "1", "/", "/", "2"), 2, "is empty"),
             (("delay", "1", "node-1", "5"), 2, "no link to itself"),
         ]:
@@ -169,9 +169,9 @@ class NodesThatDoNotObey(LabTest):
             ("node-4", "node {data} rude"),
         )
         said = self.refused("isolate", "1")
-        self.assertIn("node-2 takes no orders: it runs without --lab", said)
-        self.assertIn("node-3 refused: error: not today", said)
-        self.assertIn("node-4 did not answer", said)
+        self.assertIn("node-2 does not accept faults: it runs without --lab", said)
+        self.assertIn("node-3 rejected the command: error: not today", said)
+        self.assertIn("node-4 did not respond", said)
         self.assertIn("./lab heal", said)
         self.assertEqual(self.processes()["node-1"]["faults"], "block 2,3,4")
 

@@ -107,7 +107,7 @@ class Up(LabTest):
     def test_a_system_that_fails_leaves_the_others_alone(self):
         failed = self.lab("up", "web", "doomed", "-d")
         self.assertEqual(failed.returncode, 1)
-        self.assertIn("doomed ended at its start", failed.stderr)
+        self.assertIn("doomed exited during startup", failed.stderr)
         self.assertEqual(list(self.pids()), ["front", "one", "two"])
 
     def test_an_extra_system_is_started_only_by_its_name(self):
@@ -159,7 +159,7 @@ class Up(LabTest):
     def test_a_child_that_dies_at_start_shows_its_last_words_and_stops_the_rest(self):
         failed = self.lab("up", "doomed", "-d")
         self.assertEqual(failed.returncode, 1)
-        self.assertIn("doomed ended at its start: exit status 3", failed.stderr)
+        self.assertIn("doomed exited during startup: exit status 3", failed.stderr)
         self.assertIn("the reason why it died", failed.stderr)
         self.assertEqual(
             subprocess.run(
@@ -333,7 +333,7 @@ class Cluster(LabTest):
         self.tell("a", "follower", 2, 7)
         nobody = self.lab("kill", "leader")
         self.assertEqual(nobody.returncode, 1)
-        self.assertIn("nobody leads right now", nobody.stderr)
+        self.assertIn("no leader right now", nobody.stderr)
         self.tell("a", "leader", 3, 7)
         self.tell("c", "leader", 4, 7)
         self.lab_ok("kill", "leader")

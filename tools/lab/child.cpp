@@ -141,7 +141,7 @@ bool Child::reap() {
   int wait_status = 0;
   if (waitpid(record_.identity.pid, &wait_status, WNOHANG) != record_.identity.pid) {
     if (goal_ != Goal::up && Clock::now() >= deadline_)
-      kill("./lab, because it did not end when asked");
+      kill("./lab, because it did not exit when asked");
     return false;
   }
   read_output();

@@ -121,7 +121,7 @@ std::expected<std::string, std::string> ask_supervisor(const fs::path& run,
   const std::string answer = ask_in(run, pack(words), patience_of_commands).value_or("");
   if (answer.starts_with("ok")) return answer.substr(std::min<std::size_t>(3, answer.size()));
   if (answer.starts_with("error ")) return std::unexpected(answer.substr(6));
-  return std::unexpected("the background process of ./lab up does not answer.");
+  return std::unexpected("the background process of ./lab up does not respond.");
 }
 
 }  // namespace lab

@@ -28,19 +28,22 @@ class Orders {
   void give(const RunningNode& node, const std::string& order) {
     if (!node.lives()) {
       notes_ += fmt::format(
-          "{} does not run, so it was not told. Repeat the command once it runs.\n", node.name);
+          "{} is not running, so it is unchanged. Repeat the command after a restart.\n",
+          node.name);
       return;
     }
     const bool paused = node.state == "paused";
     const auto answer = node.ask(order, paused ? paused_limit : answer_limit);
     if (!answer) {
-      failures_.push_back(fmt::format("{} takes no orders: it runs without --lab.", node.name));
+      failures_.push_back(
+          fmt::format("{} does not accept faults: it runs without --lab.", node.name));
     } else if (paused) {
-      notes_ += fmt::format("{} is paused and does so once it resumes.\n", node.name);
+      notes_ += fmt::format("{} is paused, and will apply this when it resumes.\n", node.name);
     } else if (answer->empty()) {
-      failures_.push_back(fmt::format("{} did not answer. ./lab logs {}", node.name, node.name));
+      failures_.push_back(fmt::format("{} did not respond. ./lab logs {}", node.name, node.name));
     } else if (!answer->starts_with("ok")) {
-      failures_.push_back(fmt::format("{} refused: {}", node.name, printable(*answer)));
+      failures_.push_back(
+          fmt::format("{} rejected the command: {}", node.name, printable(*answer)));
     }
   }
 
@@ -51,7 +54,7 @@ class Orders {
       return 0;
     }
     show(notes_);
-    Problem problem{"some nodes did not do as they were told:", failures_};
+    Problem problem{"some nodes did not apply the change:", failures_};
     problem.mend.emplace_back("The others did. ./lab heal undoes that.");
     return report(problem);
   }
@@ -71,7 +74,7 @@ std::expected<Nodes, Problem> nodes_that_run(const Paths& paths) {
   }
   if (std::ranges::none_of(nodes, &RunningNode::lives)) {
     return std::unexpected(Problem{
-        "no node runs.", {fmt::format("./lab restart {} starts one again.", nodes[0].name)}});
+        "no node is running.", {fmt::format("./lab restart {} starts one again.", nodes[0].name)}});
   }
   const NodeViews views = ask_nodes(paths, record);
   for (RunningNode& node : nodes) node.leads = node.name == leader_of(node.system, record, views);
@@ -142,7 +145,7 @@ std::expected<std::vector<Nodes>, Problem> groups_of(
   }
   if (!rest.empty()) groups.push_back(std::move(rest));
   if (groups.size() > 1) return groups;
-  return std::unexpected(Problem{"all nodes are in one group, so nothing is cut.",
+  return std::unexpected(Problem{"all nodes are in one group, so there is no partition.",
                                  {"Name only some of them, or several groups with / between them."},
                                  wrong_usage});
 }
@@ -157,7 +160,7 @@ int cut(const std::vector<Nodes>& groups, const Nodes& nodes, const std::string&
     }
     for (const RunningNode& node : group) orders.give(node, order);
   }
-  return orders.end(reached + " ./lab heal ends that.");
+  return orders.end(reached + " ./lab heal undoes this.");
 }
 
 }  // namespace
@@ -203,7 +206,7 @@ int delay(const Paths& paths, const DelayOptions& options) {
   return orders.end(options.ms == 0
                         ? fmt::format("Messages between {} are no longer delayed.", both)
                         : fmt::format("Each message between {} takes {} ms longer. "
-                                      "./lab heal ends that.",
+                                      "./lab heal undoes this.",
                                       both, options.ms));
 }
 
@@ -214,7 +217,7 @@ int heal(const Paths& paths) {
   for (const RunningNode& node : *nodes) {
     if (node.lives()) orders.give(node, "heal");  // one that starts again has whole links
   }
-  return orders.end("All links are whole.");
+  return orders.end("All links are healed.");
 }
 
 }  // namespace lab

@@ -133,7 +133,7 @@ std::expected<std::vector<Start>, Problem> asked_starts(const HuntOptions& optio
     return starts_of(options.starts.value_or(usual), options.most_seeds);
   }
   const auto start = parse_pair(options.seeds, "..");
-  if (!start) return std::unexpected(Problem{"--seeds wants A..B, from A to B.", {}, wrong_usage});
+  if (!start) return std::unexpected(Problem{"--seeds takes A..B with A <= B.", {}, wrong_usage});
   return std::vector{Start{start->first, start->second}};
 }
 
@@ -205,7 +205,7 @@ std::expected<Bug, Problem> asked_bug(const Paths& paths, const HuntOptions& opt
   const bool is_known = options.bug.contains('/');
   if (options.bug.empty() || is_known != options.diff.empty()) {
     return std::unexpected(Problem{"hunt takes --all, or SYSTEM/NAME, or SYSTEM and --diff FILE.",
-                                   {"./lab hunt --help tells more."},
+                                   {"See ./lab hunt --help."},
                                    wrong_usage});
   }
   if (!is_known) return Bug{options.bug, "", options.diff};
@@ -272,7 +272,7 @@ int torture(const Paths& paths, std::vector<std::string> arguments) {
   const std::string program = "tools/torture/torture";
   const std::string folder = (paths.data.parent_path() / "torture").string();
   arguments.insert(arguments.begin(), {"--folder", folder});
-  return build_and_become(paths, program, "the torture", not_run, arguments);
+  return build_and_become(paths, program, "the fault injector", not_run, arguments);
 }
 
 int simulate_with(const Paths& paths, const std::string& system, const std::string& diff,

@@ -92,9 +92,8 @@ std::expected<std::string, Problem> process_named(const Paths& paths, const RunR
   if (system.empty() && name != "leader") return name;
   const auto leader = leader_of(system, record, ask_nodes(paths, record));
   if (leader) return *leader;
-  return std::unexpected(
-      Problem{"nobody leads right now.",
-              {"./lab status shows what each node says. Try again in a second."}});
+  return std::unexpected(Problem{"there is no leader right now.",
+                                 {"./lab status shows each node's role. Try again in a second."}});
 }
 
 }  // namespace lab

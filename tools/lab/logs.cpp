@@ -77,7 +77,7 @@ int logs(const Paths& paths, const std::string& name, const LogOptions& options)
   const bool plain = !name.contains('/');
   if (!plain || !std::filesystem::exists(file)) {
     return report({fmt::format("there is no log of '{}'.", printable(name)),
-                   {"./lab status names what runs."}});
+                   {"./lab status lists the processes."}});
   }
   show_lines(file, options.lines, printable, goes_on);
   return 0;

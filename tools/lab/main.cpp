@@ -32,8 +32,7 @@ struct Asked {
 
 void add_running(CLI::App& app, Asked& asked) {
   CLI::App* up_command = app.add_subcommand("up", "start the book and the systems");
-  up_command->add_option("system", asked.up.systems,
-                         "book, queue, store, chat, consensus; default: all there is");
+  up_command->add_option("system", asked.up.systems, "book or a system; default: all of them");
   up_command->add_flag("-d,--detach", asked.up.detach, "leave them running in the background");
   up_command
       ->add_option("--port", asked.up.ports, "NAME=PORT, for example book=3100; may be repeated")
@@ -48,18 +47,18 @@ void add_running(CLI::App& app, Asked& asked) {
       ->excludes(core)
       ->excludes(mine);
   up_command->add_flag("--fresh", asked.up.fresh,
-                       "begin with nothing stored; the old data is moved aside");
+                       "start with no data; the old data is moved aside");
   up_command->callback(
       [&] { asked.command = [&](const Paths& paths) { return up(paths, asked.up); }; });
 
-  CLI::App* status_command = app.add_subcommand("status", "what runs");
+  CLI::App* status_command = app.add_subcommand("status", "list the processes and their states");
   status_command->add_flag("--json", asked.json, "as JSON");
   status_command->callback(
       [&] { asked.command = [&](const Paths& paths) { return status(paths, asked.json); }; });
 
   CLI::App* logs_command = app.add_subcommand("logs", "the log of one process, or of all");
   logs_command->add_option("name", asked.name, "a process of ./lab status");
-  logs_command->add_flag("-f,--follow", asked.logs.follow, "go on with what comes, until Ctrl-C");
+  logs_command->add_flag("-f,--follow", asked.logs.follow, "follow new lines until Ctrl-C");
   logs_command->add_option("-n,--lines", asked.logs.lines, "the last N lines")
       ->check(CLI::Range(1, 1'000'000))
       ->capture_default_str();
@@ -73,11 +72,13 @@ void add_running(CLI::App& app, Asked& asked) {
       [&] { asked.command = [&](const Paths& paths) { return down(paths, asked.systems); }; });
 
   for (const auto& [what, about] :
-       {std::pair{"kill", "end one process at once, as a crash would"},
-        std::pair{"pause", "freeze one process"}, std::pair{"resume", "let a paused process go on"},
-        std::pair{"restart", "stop one process if it runs, and start it"}}) {
+       {std::pair{"kill", "kill one process, as a crash would"},
+        std::pair{"pause", "freeze one process"}, std::pair{"resume", "resume a paused process"},
+        std::pair{"restart", "stop one process if it is running, and start it"}}) {
     CLI::App* command = app.add_subcommand(what, about);
-    command->add_option("name", asked.name, "a process of ./lab status; leader: the one that leads")
+    command
+        ->add_option("name", asked.name,
+                     "a process of ./lab status; leader picks the current leader")
         ->required();
     command->callback([&, verb = std::string(what)] {
       asked.command = [&, verb](const Paths& paths) { return change(paths, verb, asked.name); };
@@ -87,53 +88,52 @@ void add_running(CLI::App& app, Asked& asked) {
 
 void add_links(CLI::App& app, Asked& asked) {
   const std::string lasts =
-      "Acts on the links of the processes node-1, node-2, ... and lasts until ./lab heal. A node "
-      "that is\nstarted again has whole links.";
-  const std::string replaces = " A new cut replaces the one before.";
+      "Acts on the links between a system's nodes, and lasts until ./lab heal.\n"
+      "A node that restarts forgets it.";
+  const std::string replaces = " A new partition replaces the previous one.";
 
   CLI::App* partition_command =
-      app.add_subcommand("partition", "let no message pass between groups of nodes: 1,2 / 3,4,5");
+      app.add_subcommand("partition", "drop all messages between groups of nodes: 1,2 / 3,4,5");
   partition_command
-      ->add_option("groups", asked.groups,
-                   "nodes by name or number, / between groups; all the others are one more")
+      ->add_option(
+          "groups", asked.groups,
+          "nodes by name or number, / between groups; the remaining nodes form another group")
       ->required();
   partition_command->footer(lasts + replaces);
   partition_command->callback(
       [&] { asked.command = [&](const Paths& paths) { return partition(paths, asked.groups); }; });
 
   CLI::App* isolate_command =
-      app.add_subcommand("isolate", "let no message pass between a node and all others");
+      app.add_subcommand("isolate", "drop all messages between a node and the others");
   isolate_command->add_option("name", asked.name, "a node: node-1, 1, or leader")->required();
   isolate_command->footer(lasts + replaces);
   isolate_command->callback(
       [&] { asked.command = [&](const Paths& paths) { return isolate(paths, asked.name); }; });
 
-  CLI::App* delay_command =
-      app.add_subcommand("delay", "let each message between two nodes take longer");
+  CLI::App* delay_command = app.add_subcommand("delay", "add latency between two nodes");
   delay_command->add_option("one", asked.delay.one, "a node: node-1, 1, or leader")->required();
-  delay_command->add_option("other", asked.delay.other, "another")->required();
-  delay_command->add_option("ms", asked.delay.ms, "milliseconds, in each direction; 0: no longer")
+  delay_command->add_option("other", asked.delay.other, "the other node")->required();
+  delay_command
+      ->add_option("ms", asked.delay.ms, "milliseconds, in each direction; 0 removes the delay")
       ->required()
       ->check(CLI::Range(0, 60'000));
   delay_command->footer(lasts);
   delay_command->callback(
       [&] { asked.command = [&](const Paths& paths) { return delay(paths, asked.delay); }; });
 
-  app.add_subcommand("heal", "end every partition and delay")->callback([&] {
+  app.add_subcommand("heal", "remove every partition and delay")->callback([&] {
     asked.command = heal;
   });
 }
 
 constexpr const char* any_core =
-    "A core of your own (src/reference/any-language.md) is judged by what its system promises:\n"
-    "  SYSTEM --core 'COMMAND'    the core is this process, for example 'python3 queue.py'\n"
-    "        --promises N         judge the first N of them; below 6 no broker crashes\n"
-    "        --answer-seconds N   how long the core may be silent (30)\n"
-    "It exits with 3 when the core died, was silent or answered nonsense.\n"
-    "  SYSTEM --mine NAME         the core is yours in my/NAME (./lab exercise), and is built "
-    "first;\n"
-    "                             judged by the promises of its exercise, unless --promises says\n"
-    "                             other ones. It exits with 3 when it does not build.";
+    "Check your own core against its system's promises (src/reference/any-language.md):\n"
+    "  SYSTEM --core 'COMMAND'    run this command as the core, for example 'python3 node.py'\n"
+    "        --promises N         check only the first N promises\n"
+    "        --answer-seconds N   how long to wait for each of the core's responses (30)\n"
+    "  SYSTEM --mine NAME         build my/NAME (./lab exercise) and check the promises of its\n"
+    "                             exercise, unless --promises is given\n"
+    "Exits with 3 if the core does not build, exits, times out or sends an invalid response.";
 
 // web/open runs the same replay again, as events.
 int open_replay(const Paths& paths, const Asked& asked, std::vector<std::string> arguments) {
@@ -146,7 +146,7 @@ int open_replay(const Paths& paths, const Asked& asked, std::vector<std::string>
 // sim and replay take the simulator's own flags; only --diff is ours.
 void add_simulator(CLI::App& app, Asked& asked, const std::string& what, const std::string& about) {
   CLI::App* command = app.add_subcommand(what, about);
-  command->add_option("system", asked.system, "queue")->required();
+  command->add_option("system", asked.system, "the system to simulate")->required();
   CLI::Option* diff =
       command->add_option("--diff", asked.diff, "with this diff applied to a copy of the source");
   command->add_option("--mine", asked.mine, "with your own core, in my/NAME")->excludes(diff);
@@ -171,7 +171,8 @@ void add_simulator(CLI::App& app, Asked& asked, const std::string& what, const s
 // It reads its own command line.
 void add_linearize(CLI::App& app, Asked& asked) {
   CLI::App* command = app.add_subcommand(
-      "linearize", "is a history linearizable? FILE --model register|cas|kv [--timeout S]");
+      "linearize",
+      "check a history for linearizability: FILE --model register|cas|kv [--timeout S]");
   command->allow_extras();
   command->callback([&asked, command] {
     const std::vector<std::string> arguments = command->remaining();
@@ -182,13 +183,14 @@ void add_linearize(CLI::App& app, Asked& asked) {
 // It reads its own command line, too.
 void add_torture(CLI::App& app, Asked& asked) {
   CLI::App* command = app.add_subcommand(
-      "torture", "real nodes under faults, and what clients saw is judged: store --seconds N");
+      "torture", "inject faults into real nodes and check what their clients observe");
   command->footer(
-      "store|consensus [--seconds N] [--rounds N] [--seed N] [--plan FILE] [--folder FOLDER]\n"
-      "          [--keep] [--core 'COMMAND' | --mine NAME] [--node PROGRAM] [--hangs-after S]\n\n"
-      "Each round starts five nodes, breaks them as the plan of its seed says, or FILE, and judges "
-      "what\nclients saw. ./lab sim SYSTEM --plan FILE runs the same plan in the simulator. "
-      "tools/torture/README.md\ntells more.");
+      "SYSTEM [--seconds N | --rounds N] [--seed N | --plan FILE] [--folder FOLDER] [--keep]\n"
+      "       [--core 'COMMAND' | --mine NAME | --engine NAME [--stale-reads]]\n"
+      "       [--node PROGRAM] [--hangs-after S]\n\n"
+      "Each round starts new nodes and injects the faults of its seed's plan, or those in FILE.\n"
+      "--engine tests a production engine instead; with --stale-reads, one node serves each read.\n"
+      "See tools/torture/README.md.");
   command->add_option("--mine", asked.mine, "with your own core, in my/NAME");
   command->allow_extras();
   command->callback([&asked, command] {
@@ -204,8 +206,7 @@ void add_torture(CLI::App& app, Asked& asked) {
 
 void add_hunt(CLI::App& app, Asked& asked) {
   HuntOptions& hunt_options = asked.hunt;
-  CLI::App* command =
-      app.add_subcommand("hunt", "is a bug found by the simulator, and by which seed?");
+  CLI::App* command = app.add_subcommand("hunt", "find a seed that catches a bug");
   CLI::Option* bug = command->add_option("bug", hunt_options.bug,
                                          "SYSTEM/NAME, a bug under bugs/, or SYSTEM with --diff");
   CLI::Option* diff = command->add_option("--diff", hunt_options.diff, "the bug, in a file");
@@ -215,14 +216,15 @@ void add_hunt(CLI::App& app, Asked& asked) {
   CLI::Option* starts =
       command
           ->add_option("--starts", hunt_options.starts,
-                       "hunt from N places, 1,000,000 seeds apart; 1, or 5 with --all")
+                       "search from N starting points, 1,000,000 seeds apart; 1, or 5 with --all")
           ->check(CLI::Range(1, 1'000));
   CLI::Option* most_seeds = command
                                 ->add_option("--most-seeds", hunt_options.most_seeds,
-                                             "give up a start after so many seeds")
+                                             "maximum number of seeds per starting point")
                                 ->check(CLI::Range(1, 1'000'000))
                                 ->capture_default_str();
-  CLI::Option* seeds = command->add_option("--seeds", hunt_options.seeds, "A..B: the only start");
+  CLI::Option* seeds =
+      command->add_option("--seeds", hunt_options.seeds, "A..B: try only these seeds");
   seeds->excludes(starts)->excludes(most_seeds);
   CLI::Option* slice =
       command->add_option("--slice", hunt_options.slice, "K/N: only the Kth of N equal slices")
@@ -248,11 +250,11 @@ void add_mutants(CLI::App& app, Asked& asked) {
 
 void add_proofs(CLI::App& app, Asked& asked) {
   CLI::App* test_command =
-      app.add_subcommand("test", "is it right? 15 minutes, or all there is with --all");
+      app.add_subcommand("test", "run the quick tests, or all of them with --all");
   CLI::Option* parts = test_command->add_option(
       "part", asked.test.parts, "parts from --list; PART:K/N runs one slice of hunt or tidy");
   test_command->add_flag("--all", asked.test.all, "every part")->excludes(parts);
-  test_command->add_flag("--list", asked.test.list, "name the parts and what they prove");
+  test_command->add_flag("--list", asked.test.list, "list the parts and what they check");
   test_command->add_flag("--fail-on-skip", asked.test.fail_on_skip,
                          "a skipped part or test counts as failed");
   test_command->add_option("--may-skip", asked.test.may_skip, "but this part may be skipped")
@@ -264,7 +266,7 @@ void add_proofs(CLI::App& app, Asked& asked) {
       ->add_option_function<std::uint32_t>(
           "--begin-within",
           [&](std::uint32_t minutes) { asked.test.begin_within = std::chrono::minutes(minutes); },
-          "begin none but the quick parts later than that; what is left out is named, and excused")
+          "after this time, start only the quick parts and list the others")
       ->type_name("MINUTES");
   test_command->callback(
       [&] { asked.command = [&](const Paths& paths) { return test(paths, asked.test); }; });
@@ -272,8 +274,8 @@ void add_proofs(CLI::App& app, Asked& asked) {
   add_simulator(app, asked, "sim",
                 "simulate seeds with faults: --seeds A..B [--jobs N] [--json], --plan FILE");
   add_simulator(app, asked, "replay",
-                "one run as a transcript: --seed N [--json], --plan FILE or --trace FILE; of the "
-                "queue also --seed N --task N, the history of one task. --stage NAME runs a stage, "
+                "print the trace of one run: --seed N [--json], --plan FILE or --trace FILE; "
+                "--task N shows one of the queue's tasks, --stage NAME runs a stage, "
                 "and --open shows the run in a browser");
 
   add_linearize(app, asked);
@@ -283,7 +285,7 @@ void add_proofs(CLI::App& app, Asked& asked) {
 }
 
 void add_book(CLI::App& app, Asked& asked) {
-  CLI::App* book_command = app.add_subcommand("book", "the book: build, serve, check it");
+  CLI::App* book_command = app.add_subcommand("book", "build, serve or check the book");
   book_command->require_subcommand(0, 1);
   book_command->callback([book_command] {
     if (book_command->get_subcommands().empty())
@@ -298,14 +300,14 @@ void add_book(CLI::App& app, Asked& asked) {
     });
     return command;
   };
-  add("build", "as web pages, in book/");
-  add("serve", "in the browser, and again whenever a page changes")
+  add("build", "write the web pages to book/");
+  add("serve", "serve the book, and rebuild it whenever a page changes")
       ->add_option("--port", options.ports, "book=PORT")
       ->allow_extra_args(false);
-  add("check", "is it whole, and does it say what the programs do?")
-      ->add_flag("--live", options.live, "also the transcripts of systems that run: half a minute");
-  add("times", "the minutes of each page and session, as they are counted");
-  add("capture", "write the transcripts anew: src/generated/")
+  add("check", "check the links, listings and transcripts")
+      ->add_flag("--live", options.live, "also check the transcripts that need running systems");
+  add("times", "estimate the minutes of each page and session");
+  add("capture", "regenerate the transcripts in src/generated/")
       ->add_option("name", options.names, "of tools/book/captures/NAME.txt; default: all of them");
 }
 
@@ -319,15 +321,15 @@ void add_work(CLI::App& app, Asked& asked) {
 
   add_book(app, asked);
 
-  CLI::App* bench_command = app.add_subcommand("bench", "measure a part");
+  CLI::App* bench_command = app.add_subcommand("bench", "run a benchmark");
   bench_command->add_option("part", asked.name, "net, queue, store, chat, consensus, disk or wire")
       ->required();
   bench_command->footer(
-      "All else goes to the part's program. queue takes --producers-and-workers 1,4,32, --batch "
+      "Other flags go to the benchmark. queue takes --producers-and-workers 1,4,32, --batch "
       "1,16,\n--mode durable,memory, --rivals beanstalkd,redis,rabbitmq, --rounds, --jobs, "
       "--folder "
       "and --json;\nconsensus takes --nodes 3,5, --clients 1,64, --kind put,get, --rivals etcd, "
-      "--rounds,\n--operations, --folder and --json. Their README.md, below bench/, tell more.");
+      "--rounds,\n--operations, --folder and --json. See bench/PART/README.md.");
   bench_command->allow_extras();
   bench_command->callback([&asked, bench_command] {
     const std::vector<std::string> arguments = bench_command->remaining();

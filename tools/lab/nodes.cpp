@@ -75,7 +75,7 @@ std::expected<RunningNode, Problem> node_named(std::string_view name,
   }
   if (is_leader) {
     return std::unexpected(
-        Problem{"nobody leads right now.", {"Try again in a second, or name one of " + all}});
+        Problem{"there is no leader right now.", {"Try again in a second, or name one of " + all}});
   }
   return std::unexpected(Problem{fmt::format("there is no node '{}'.", printable(name)),
                                  {"By name or by number, there are: " + all}});

@@ -238,7 +238,7 @@ int change(const Paths& paths, const std::string& what, const std::string& asked
   };
   const auto before = state_of();
   const auto told = ask_supervisor(paths.run, {what, name});
-  if (!told) return report({told.error(), {"./lab status names what runs."}});
+  if (!told) return report({told.error(), {"./lab status lists the processes."}});
   if (what != "restart" || !before) {
     show(*told + "\n");
     return 0;
@@ -253,7 +253,7 @@ int change(const Paths& paths, const std::string& what, const std::string& asked
     return 0;
   }
   return report(
-      {fmt::format("{} did not come up: {}.", name, after ? state_now(*after).words() : "gone"),
+      {fmt::format("{} did not start: {}.", name, after ? state_now(*after).words() : "gone"),
        {fmt::format("./lab logs {} shows why.", name)}});
 }
 

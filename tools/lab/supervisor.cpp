@@ -103,7 +103,7 @@ void Supervisor::look_at(System& system) {
     if (!child.look()) continue;
     const ProcessRecord& now = child.record();
     if (was_up && now.state == State::died) {
-      child.note(fmt::format("[lab] {} ended: {}. Start it again: ./lab restart {}", now.name,
+      child.note(fmt::format("[lab] {} exited: {}. Start it again: ./lab restart {}", now.name,
                              now.detail, now.name));
     }
     save();
@@ -128,11 +128,11 @@ void Supervisor::advance(System& system) {
         if (child.spec().role != (system.stage == Stage::servers ? Role::server : Role::client))
           continue;
         if (!child.alive())
-          return fail(system, fmt::format("{} ended at its start: {}.", now.name, now.detail),
+          return fail(system, fmt::format("{} exited during startup: {}.", now.name, now.detail),
                       now.name);
         if (now.state == State::starting && late)
           return fail(system,
-                      fmt::format("{} does not answer at {} after {} s.", now.name, now.address,
+                      fmt::format("{} does not respond at {} after {} s.", now.name, now.address,
                                   start_limit.count() / 1000),
                       now.name);
         waits = waits || now.state == State::starting;
@@ -360,14 +360,15 @@ std::string Supervisor::act(Child& child, const std::string& what) {
     return fmt::format("ok {} is killed", name);
   }
   if (what == "pause") {
-    if (paused) return fmt::format("error {0} is paused already; ./lab resume {0} ends that", name);
+    if (paused)
+      return fmt::format("error {0} is paused already; ./lab resume {0} continues it", name);
     signal_group(process, SIGSTOP);
-    return fmt::format("ok {} is paused; ./lab resume {} lets it go on", name, name);
+    return fmt::format("ok {} is paused; ./lab resume {} continues it", name, name);
   }
   if (what == "resume") {
     if (!paused) return fmt::format("error {} is not paused", name);
     signal_group(process, SIGCONT);
-    return fmt::format("ok {} goes on", name);
+    return fmt::format("ok {} is resumed", name);
   }
   return "error not understood";
 }

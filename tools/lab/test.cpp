@@ -121,7 +121,7 @@ int run_watched(const Paths& paths, const std::vector<std::string>& command, int
 Outcome leave_out(const Part& part, std::chrono::minutes limit) {
   return {.name = part.name,
           .verdict = Verdict::skipped,
-          .reason = fmt::format("not begun after {} minutes: run ./lab test {}", limit.count(),
+          .reason = fmt::format("not started after {} minutes: run ./lab test {}", limit.count(),
                                 part.name),
           .excused = true};
 }
@@ -195,7 +195,7 @@ void show_failure(const fs::path& log) {
   for (std::size_t i = lines.size() - std::min(lines.size(), most); i < lines.size(); ++i) {
     show("    | " + printable(lines[i]) + "\n");
   }
-  show("    All of it: " + log.string() + "\n");
+  show("    Full log: " + log.string() + "\n");
 }
 
 bool is_named(const std::vector<std::string>& names, const std::string& name) {
@@ -208,7 +208,7 @@ std::expected<Part, Problem> find_part(const std::vector<Part>& all, const std::
   const auto found = std::ranges::find(all, word.substr(0, colon), &Part::name);
   if (found == all.end() || (colon != word.npos && !found->sliced)) {
     return std::unexpected(Problem{fmt::format("there is no part '{}' to test.", word),
-                                   {"./lab test --list names them."},
+                                   {"./lab test --list shows them."},
                                    wrong_usage});
   }
   Part part = *found;

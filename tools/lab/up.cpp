@@ -180,7 +180,7 @@ void tell_what_runs(const Systems& systems, const RunRecord& record) {
       if (process.system != system.name) continue;
       const std::string state = state_now(process).state;
       if (state == "paused") {
-        paused += fmt::format("{0} is paused: ./lab resume {0} wakes it.\n", process.name);
+        paused += fmt::format("{0} is paused: ./lab resume {0} continues it.\n", process.name);
       }
       if (state == "died" || state == "stopped") dead += (dead.empty() ? "" : ", ") + process.name;
     }
@@ -348,9 +348,9 @@ int up(const Paths& paths, UpOptions options) {
   const auto ours = ensure_supervisor(paths, options.detach ? nullptr : &owner);
   if (!ours) return report(ours.error());
   if (!wait_until(begin_limit, [&] { return read_record(paths.run).has_value(); })) {
-    return report({"the background process of ./lab up does not begin.",
-                   {"./lab down ends it; then run this again.",
-                    "Everything it said: " + (paths.log / "lab.log").string()}});
+    return report({"the background process of ./lab up does not start.",
+                   {"./lab down stops it; then run this again.",
+                    "Full log: " + (paths.log / "lab.log").string()}});
   }
   tell_what_runs(systems, before);
   if (!options.variant.mine.empty() && find_system(before, systems.front().name) != nullptr) {
@@ -366,7 +366,7 @@ int up(const Paths& paths, UpOptions options) {
   const int status = arrival.wait();
   if (!arrival.any()) return status;
   if (*ours && !options.detach) return std::max(status, stay(paths));
-  show("\nIt goes on in the background: ./lab logs -f shows it at work, ./lab down stops it.\n");
+  show("\nRunning in the background: ./lab logs -f follows the logs, ./lab down stops it.\n");
   return status;
 }
 

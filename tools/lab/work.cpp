@@ -103,13 +103,14 @@ int bench(const Paths& paths, const std::string& part, const std::vector<std::st
       if (is_one(name)) all += " " + name;
     }
     return report(
-        {fmt::format("there is no bench of '{}'.", printable(part)), {"Choose one of:" + all}, 2});
+        {fmt::format("there is no benchmark '{}'.", printable(part)), {"Choose one of:" + all}, 2});
   }
   // Configured again: what a bench needs may have been installed since the first time.
   const fs::path log = paths.log / "configure.log";
   if (run_alone(paths, "configuring the build", {"cmake", "--preset", "release"}, log) != 0)
-    return report({"CMake could not set up the build.", {"Everything it said: " + log.string()}});
-  if (const auto built = build(paths, program, "the bench"); !built) return report(built.error());
+    return report({"CMake could not set up the build.", {"Full log: " + log.string()}});
+  if (const auto built = build(paths, program, "the benchmark"); !built)
+    return report(built.error());
   return report({become(paths.build / program, arguments), {}});
 }
 

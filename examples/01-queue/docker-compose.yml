@@ -4,9 +4,11 @@
 #
 # In another terminal: docker compose kill broker, docker compose start broker, docker compose stop worker-1.
 # The first time takes a few minutes. docker compose down --volumes leaves nothing behind.
+#
+# For the core in Python (or typescript): LAB_LANGUAGE=python docker compose up --build
 
 x-worker: &worker
-  image: lab-queue
+  image: lab-queue:${LAB_LANGUAGE:-latest}
   pull_policy: never # built here, not published
   init: true
   depends_on:
@@ -15,14 +17,16 @@ x-worker: &worker
 
 services:
   broker:
-    image: lab-queue
+    image: lab-queue:${LAB_LANGUAGE:-latest}
     pull_policy: never # built here, not published
     build:
       context: ../..
       args:
         PROGRAMS: broker producer worker
+        SYSTEM: 01-queue
+        LAB_LANGUAGE: ${LAB_LANGUAGE:-}
     init: true
-    command: broker --listen 0.0.0.0 --allow-host broker --data-dir /data
+    command: with-core broker --listen 0.0.0.0 --allow-host broker --data-dir /data/${LAB_LANGUAGE:-}
     ports:
       - "127.0.0.1:${QUEUE_PORT:-4100}:4100"
     volumes:

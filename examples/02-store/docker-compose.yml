@@ -4,13 +4,15 @@
 #
 # In another terminal: docker compose kill store-3, docker compose start store-3, docker compose pause store-2.
 # The first time takes a few minutes. docker compose down --volumes leaves nothing behind.
+#
+# For the core in Python (or typescript): LAB_LANGUAGE=python docker compose up --build
 
 x-node: &node
-  image: lab-store
+  image: lab-store:${LAB_LANGUAGE:-latest}
   pull_policy: never # built here, not published
   init: true
   entrypoint: >-
-    node --listen 0.0.0.0 --peer-listen 0.0.0.0 --data-dir /data
+    with-core node --listen 0.0.0.0 --peer-listen 0.0.0.0 --data-dir /data/${LAB_LANGUAGE:-}
     --peers 1=store-1:4211,2=store-2:4212,3=store-3:4213
 
 x-other: &other
@@ -25,6 +27,8 @@ services:
       context: ../..
       args:
         PROGRAMS: examples/02-store/node
+        SYSTEM: 02-store
+        LAB_LANGUAGE: ${LAB_LANGUAGE:-}
     command: --id 1
     ports:
       - "127.0.0.1:${STORE_PORT_1:-4201}:4201"

@@ -5,13 +5,15 @@
 # Then open http://127.0.0.1:4301 and http://127.0.0.1:4302, and talk. In another terminal: docker compose kill chat-1,
 # docker compose start chat-1, docker compose pause chat-broker.
 # The first time takes a few minutes. docker compose down --volumes leaves nothing behind.
+#
+# For the core in Python (or typescript): LAB_LANGUAGE=python docker compose up --build
 
 x-node: &node
-  image: lab-chat
+  image: lab-chat:${LAB_LANGUAGE:-latest}
   pull_policy: never # built here, not published
   init: true
   entrypoint: >-
-    node --listen 0.0.0.0 --peer-listen 0.0.0.0
+    with-core node --listen 0.0.0.0 --peer-listen 0.0.0.0
     --peers 1=chat-broker:4311,2=chat-1:4312,3=chat-2:4313
 
 x-server: &server
@@ -26,7 +28,9 @@ services:
       context: ../..
       args:
         PROGRAMS: examples/03-chat/node
-    command: --id 1 --port 4303 --data-dir /data
+        SYSTEM: 03-chat
+        LAB_LANGUAGE: ${LAB_LANGUAGE:-}
+    command: --id 1 --port 4303 --data-dir /data/${LAB_LANGUAGE:-}
     volumes:
       - data:/data
 

@@ -4,13 +4,15 @@
 #
 # In another terminal: docker compose kill node-1, docker compose start node-1, docker compose pause node-2.
 # The first time takes a few minutes. docker compose down --volumes leaves nothing behind.
+#
+# For the core in Python (or typescript): LAB_LANGUAGE=python docker compose up --build
 
 x-node: &node
-  image: lab-consensus
+  image: lab-consensus:${LAB_LANGUAGE:-latest}
   pull_policy: never # built here, not published
   init: true
   entrypoint: >-
-    node --listen 0.0.0.0 --peer-listen 0.0.0.0 --data-dir /data
+    with-core node --listen 0.0.0.0 --peer-listen 0.0.0.0 --data-dir /data/${LAB_LANGUAGE:-}
     --peers 1=node-1:4411,2=node-2:4412,3=node-3:4413,4=node-4:4414,5=node-5:4415
 
 x-follower: &follower
@@ -25,6 +27,8 @@ services:
       context: ../..
       args:
         PROGRAMS: examples/04-consensus/node
+        SYSTEM: 04-consensus
+        LAB_LANGUAGE: ${LAB_LANGUAGE:-}
     command: --id 1
     ports:
       - "127.0.0.1:${CONSENSUS_PORT_1:-4401}:4401"

@@ -1,10 +1,12 @@
 """What the tests in containers share: a Compose project of their own, started by each Compose there is."""
 
+import itertools
 import json
 import os
 import shutil
 import subprocess
 import sys
+import tomllib
 import unittest
 import urllib.error
 import urllib.request
@@ -13,6 +15,8 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[2]
 sys.path.append(str(ROOT / "tests"))
 from processes import free_port, wait_for
+
+LANGUAGES = ("", "python", "typescript")  # the values of LAB_LANGUAGE; the first is C++
 
 
 def composers() -> list[list[str]]:
@@ -29,10 +33,11 @@ class ComposeTest(unittest.TestCase):
     folder = ""
     port_variables = ()
 
-    def with_each_compose(self, test):
-        for composer in composers():
-            with self.subTest(" ".join(composer)):
+    def with_each_compose(self, test, languages=LANGUAGES):
+        for composer, language in itertools.product(composers(), languages):
+            with self.subTest(" ".join(composer), language=language):
                 self.composer = composer
+                self.language = language
                 self.ports = [free_port() for _ in self.port_variables]
                 self.project = f"labtest{os.getpid()}"
                 try:
@@ -45,7 +50,7 @@ class ComposeTest(unittest.TestCase):
         done = subprocess.run(
             [*self.composer, "--project-name", self.project, *arguments],
             cwd=ROOT / "examples" / self.folder,
-            env=dict(os.environ, **dict(zip(self.port_variables, map(str, self.ports)))),
+            env=dict(os.environ, LAB_LANGUAGE=self.language, **dict(zip(self.port_variables, map(str, self.ports)))),
             text=True,
             stdin=subprocess.DEVNULL,
             capture_output=True,
@@ -83,6 +88,18 @@ class ComposeTest(unittest.TestCase):
             for place in places
         ]
         self.assertEqual(hosts, ["127.0.0.1"] if published else [])
+
+    def check_core(self, service: str):
+        """The language's core runs there as a process, and no other."""
+        cores = tomllib.loads((ROOT / "examples" / self.folder / "system.toml").read_text())["cores"]
+
+        def running() -> list[str]:
+            top = ["docker", "top", self.container(service)["Id"], "-o", "pid,args"]
+            listed = subprocess.check_output(top, text=True)
+            commands = [line.split(maxsplit=1)[1].strip() for line in listed.splitlines()]
+            return [language for language, command in cores.items() if command in commands]
+
+        self.wait_for(lambda: running() == ([self.language] if self.language else []), f"the core of {service}")
 
     def wait_for(self, condition, what: str):
         def shown():

@@ -37,6 +37,8 @@ class Chat(ComposeTest):
         for server in ("chat-1", "chat-2"):
             self.check_container(server, published=True)
         self.check_container("chat-broker", published=False)
+        for service in ("chat-broker", "chat-1", "chat-2"):
+            self.check_core(service)
         said = []
 
         def talk(person: Room, text: str):

@@ -35,6 +35,7 @@ class Cluster(ComposeTest):
         first = self.wait_for(self.leader, "a leader")
         for number in NUMBERS:
             self.check_container(f"node-{number}", published=True)
+            self.check_core(f"node-{number}")
         self.put_and_get(b"one")
 
         self.compose("kill", f"node-{first}")
@@ -51,4 +52,4 @@ class Cluster(ComposeTest):
         self.compose("kill")
         self.compose("start")
         self.wait_for(lambda: self.ask(1, "/kv/a") == b"three", "what was stored before")
-        self.assertRegex(self.log(), r"term \d+  leads the cluster")
+        self.assertRegex(self.log(), r"term \d+  leads" + ("" if self.language else " the cluster"))

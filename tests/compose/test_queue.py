@@ -27,7 +27,24 @@ class Queue(ComposeTest):
         self.wait_for(lambda: self.tasks(pattern, *services) - before, pattern)
 
     def test_tasks_flow_and_every_one_completes_whatever_container_fails(self):
-        self.with_each_compose(self.break_it)
+        self.with_each_compose(self.break_it, languages=[""])  # only the C++ broker logs each task
+
+    def test_stored_tasks_survive_a_crash_of_the_broker_in_python_and_typescript(self):
+        self.with_each_compose(self.crash_with_a_backlog, languages=["python", "typescript"])
+
+    def crash_with_a_backlog(self):
+        workers = SERVICES[2:]
+        self.wait_for_more("done in", *workers)
+        self.check_core("broker")
+        self.compose("stop", *workers)
+        before = self.tasks("stored", "producer")
+        self.wait_for(lambda: len(self.tasks("stored", "producer") - before) >= 3, "a backlog")
+        self.compose("stop", "producer")
+        backlog = self.tasks("stored", "producer") - before
+        self.compose("kill", "broker")
+        self.compose("start", "broker")
+        self.compose("start", *workers)
+        self.wait_for(lambda: backlog <= self.tasks("(?:attempt .*)?done in", *workers), "the backlog to complete")
 
     def break_it(self):
         self.wait_for_more("completed by worker-1", "broker")

@@ -28,6 +28,7 @@ class Store(ComposeTest):
         self.wait_for_leader(3, 1, 2)
         for number in NUMBERS:
             self.check_container(f"store-{number}", published=True)
+            self.check_core(f"store-{number}")
         self.put(1, b"one")
         self.wait_for(lambda: self.ask(3, "/kv/a") == b"one", "the same by another node")
 

@@ -63,7 +63,7 @@ std::expected<std::string, std::string> canonical(const JsonValue& value) {
   if (const auto* text = std::get_if<std::string>(&value.held)) return in_quotes(*text);
   if (const auto* array = std::get_if<wire::JsonArray>(&value.held)) return canonical_array(*array);
   if (const auto* object = std::get_if<JsonObject>(&value.held)) return canonical_object(*object);
-  return std::unexpected("a number is not whole, or does not fit into 64 bits; write it as a text");
+  return std::unexpected("a number is not a 64-bit integer; write it as a string");
 }
 
 class HistoryReader {
@@ -149,7 +149,7 @@ class HistoryReader {
     if (value == nullptr || std::holds_alternative<wire::JsonNull>(value->held)) return Value();
     if (model_ == ModelName::kv) {
       const auto* held = std::get_if<std::string>(&value->held);
-      if (held == nullptr) return Problem(R"("value" must be a text or null with --model kv)");
+      if (held == nullptr) return Problem(R"("value" must be a string or null with --model kv)");
       return Value(*held);
     }
     auto text = canonical(*value);
@@ -164,7 +164,7 @@ class HistoryReader {
       if (!one) return Problem(one.error());
       entry.value = std::move(*one);
       if (entry.function == Function::append && !entry.value) {
-        return Problem(R"("value" of an append must be a text)");
+        return Problem(R"("value" of an append must be a string)");
       }
       return {};
     }

@@ -118,7 +118,7 @@ TEST(QueueHttp, RefusesTasksThatItCannotRead) {
        {"{\"payload\":1,\"delay_ms\":4294967296}", "4294967296 is not from 0"},
        {"{\"payload\":1,\"max_attempts\":true}", R"(\"max_attempts\": true or false where)"},
        {"{\"payload\":1,\"max_attempts\":0}", R"(\"max_attempts\": 0 is no choice)"},
-       {"{\"payload\":1,\"idempotency_key\":7}", R"(\"idempotency_key\": an integer where a text)"},
+       {"{\"payload\":1,\"idempotency_key\":7}", R"(\"idempotency_key\": an integer where a string)"},
        {"{\"payload\":1,\"idempotency_key\":\"\"}", R"(\"idempotency_key\": \"\" is no choice)"},
        {"{\"payload\":1,\"idempotency_key\":\"\\ud800\"}", R"(\"idempotency_key\": JSON: )"},
        {"{\"tasks\":1}", R"(\"tasks\": an array is needed)"},
@@ -150,7 +150,7 @@ TEST(QueueHttp, RefusesLeaseRequestsThatItCannotRead) {
                      {{"", "JSON: "},
                       {"1", "an integer where an object"},
                       {"{}", "lease request.worker: this field is missing"},
-                      {"{\"worker\":1}", "lease request.worker: an integer where a text"},
+                      {"{\"worker\":1}", "lease request.worker: an integer where a string"},
                       {"{\"worker\":\"ann\",\"max\":-1}", "lease request.max: -1 is not from 0"},
                       {"{\"worker\":\"ann\",\"max\":4294967296}", "4294967296 is not from 0"},
                       {"{\"worker\":\"ann\",\"wait_ms\":null}", "null where an integer"},
@@ -173,9 +173,9 @@ TEST(QueueHttp, RefusesAcksAndNacksThatItCannotRead) {
                        R"(the body must be {\"lease\": \"3-17\"})",
                        {{"", "JSON: "},
                         {"{}", "ack or nack.lease: this field is missing"},
-                        {"{\"lease\":3}", "an integer where a text"},
+                        {"{\"lease\":3}", "an integer where a string"},
                         {"{\"lease\":\"3-17\",\"visibility_ms\":1}", "unknown field"},
-                        {"{\"lease\":\"3-17\",\"lease\":\"3-17\"}", "stands twice"}});
+                        {"{\"lease\":\"3-17\",\"lease\":\"3-17\"}", "appears twice"}});
     for (const std::string lease :
          {"", "3", "3-", "-3", "a-1", "03-1", "3-01", "3 - 1", "3-1-1", "3-99999999999999999999"}) {
       expect_refused(post("/queues/mail/tasks/7/" + verb, "{\"lease\":\"" + lease + "\"}"),
@@ -197,7 +197,7 @@ TEST(QueueHttp, RefusesExtensionsThatItCannotRead) {
   expect_all_refused("POST", path, R"({\"lease\": \"3-17\", \"visibility_ms\"?: integer})",
                      {{"", "JSON: "},
                       {"{}", "extension.lease: this field is missing"},
-                      {"{\"lease\":7}", "extension.lease: an integer where a text"},
+                      {"{\"lease\":7}", "extension.lease: an integer where a string"},
                       {"{\"lease\":\"3-17\",\"visibility_ms\":\"1\"}", "a string where an integer"},
                       {"{\"lease\":\"3-17\",\"visibility_ms\":-1}", "-1 is not from 0"},
                       {"{\"lease\":\"3-17\",\"visibility_ms\":4294967296}", "is not from 0"},
@@ -227,7 +227,7 @@ TEST(QueueHttp, RefusesManyAcksThatItCannotRead) {
                       {with("{\"id\":7,\"lease\":\"3-17\"}"), "ack.id: an integer where a string"},
                       {with("{\"id\":\"07\",\"lease\":\"3-17\"}"), "not a plain decimal number"},
                       {with("{\"id\":\"99999999999999999999\",\"lease\":\"3-17\"}"), "ack.id: "},
-                      {with("{\"id\":\"7\",\"lease\":1}"), "ack.lease: an integer where a text"},
+                      {with("{\"id\":\"7\",\"lease\":1}"), "ack.lease: an integer where a string"},
                       {with("{\"id\":\"7\",\"lease\":\"3-17\",\"x\":1}"), "unknown field"}});
   expect_refused(post(path, with("{\"id\":\"7\",\"lease\":\"3\"}")), bad_request,
                  "a lease looks like");
@@ -266,7 +266,7 @@ TEST(QueueHttp, RefusesSettingsThatItCannotRead) {
        {"{\"max_length\":null}", R"(\"max_length\": null where an integer)"},
        {"{\"max_attempts\":[]}", R"(\"max_attempts\": an array where an integer)"},
        {"{\"max_attempts\":0}", R"(\"max_attempts\": 0 is no choice)"},
-       {"{\"dead_letters_to\":1}", R"(\"dead_letters_to\": an integer where a text)"},
+       {"{\"dead_letters_to\":1}", R"(\"dead_letters_to\": an integer where a string)"},
        {"{\"dead_letters_to\":\"\"}", R"(\"dead_letters_to\": \"\" is no choice)"},
        {"{\"max_length\":1,\"max_length\":1}", R"(\"max_length\" appears twice)"},
        {"{\"color\":1}", R"(unknown member \"color\")"}});

@@ -4,18 +4,20 @@
 #include <string>
 
 #include "page/parts.hpp"
+#include "page/ports.hpp"
 
 namespace page {
 
 namespace {
 
 constexpr std::string_view policy =
-    "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src data:; "
-    "base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
+    "default-src 'none'; script-src 'self'; style-src 'self'; img-src data:; base-uri 'none'; "
+    "form-action 'none'; frame-ancestors 'none'; connect-src 'self'";
 
 std::string_view type_of(std::string_view name) {
   if (name.ends_with(".css")) return "text/css";
   if (name.ends_with(".js")) return "text/javascript";
+  if (name.ends_with(".json")) return "application/json";
   return "text/html";
 }
 
@@ -25,10 +27,13 @@ struct Part {
 };
 
 constexpr Part parts[] = {
-    {"bar.js", bar_js},       {"copies.js", copies_js}, {"events.js", events_js},
-    {"frame.css", frame_css}, {"links.js", links_js},   {"node.js", node_js},
-    {"part.js", part_js},     {"parts.css", parts_css}, {"picture.js", picture_js},
-    {"table.js", table_js},
+    {"bar.js", bar_js},         {"cluster.css", cluster_css},
+    {"cluster.js", cluster_js}, {"dashboard.js", dashboard_js},
+    {"layout.js", layout_js},   {"replicas.js", replicas_js},
+    {"events.js", events_js},   {"frame.css", frame_css},
+    {"links.js", links_js},     {"node.js", node_js},
+    {"part.js", part_js},       {"parts.css", parts_css},
+    {"picture.js", picture_js}, {"table.js", table_js},
 };
 
 }  // namespace
@@ -37,13 +42,14 @@ net::HttpResponse file(std::string_view name, std::string_view text) {
   net::HttpResponse response;
   response.content_type = std::string(type_of(name)) + "; charset=utf-8";
   response.body = core::Bytes(std::string(text));
-  response.headers = {{"Content-Security-Policy", std::string(policy)},
+  response.headers = {{"Content-Security-Policy", std::string(policy) + shared_origins()},
                       {"X-Content-Type-Options", "nosniff"},
                       {"Cache-Control", "no-cache"}};
   return response;
 }
 
 net::HttpResponse part(std::string_view name) {
+  if (name == "ports.json") return file(name, ports_json());
   const auto found = std::ranges::find(parts, name, &Part::name);
   if (found == std::end(parts)) return net::problem(404, "There is no such dashboard file.");
   return file(name, found->text());

@@ -6,8 +6,10 @@
 #include <regex>
 #include <set>
 #include <string>
+#include <vector>
 
 #include "page/parts.hpp"
+#include "page/ports.hpp"
 
 namespace page {
 namespace {
@@ -30,8 +32,9 @@ void follow_imports(const std::string& name, std::set<std::string>& seen) {
 
 TEST(PageParts, AreServedWithAllThatTheyImport) {
   std::set<std::string> seen;
-  for (const char* first : {"picture.js", "events.js", "copies.js"}) follow_imports(first, seen);
-  EXPECT_EQ(seen.size(), 8U);
+  for (const char* first : {"picture.js", "events.js", "table.js", "dashboard.js"})
+    follow_imports(first, seen);
+  EXPECT_EQ(seen.size(), 11U);
   for (const std::string& name : seen) {
     EXPECT_EQ(part(name).content_type, "text/javascript; charset=utf-8") << name;
   }
@@ -48,6 +51,22 @@ TEST(PageFiles, LoadNothingFromElsewhereAndNoScriptButTheirOwn) {
                              HasSubstr("frame-ancestors 'none'")));
   EXPECT_EQ(page.header("X-Content-Type-Options"), "nosniff");
   EXPECT_EQ(page.header("Cache-Control"), "no-cache");
+}
+
+TEST(PagePorts, OpenTheNodeAndItsDashboardToThosePortsOnly) {
+  const auto policy = [] {
+    return std::string(file("page.html", "").header("Content-Security-Policy"));
+  };
+  std::vector<std::string> origins;
+  for (const char* wrong : {"0", "65536", "1,,2", "1,", "1; script-src *"}) {
+    EXPECT_THAT(share_between(wrong, origins), HasSubstr("--dashboard-ports")) << wrong;
+  }
+  EXPECT_EQ(share_between("4401", origins), "");
+  EXPECT_THAT(origins, testing::ElementsAre("http://127.0.0.1:4401", "http://localhost:4401"));
+  EXPECT_THAT(policy(), testing::EndsWith("'self' http://127.0.0.1:4401 http://localhost:4401"));
+  EXPECT_EQ(part("ports.json").body.view(), "[4401]");
+  EXPECT_EQ(share_between("", origins), "");
+  EXPECT_THAT(policy(), testing::EndsWith("connect-src 'self'"));
 }
 
 }  // namespace

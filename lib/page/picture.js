@@ -1,17 +1,16 @@
 // <lab-picture>: nodes, the links between them, and things that travel from node to node.
 import './node.js';
-import { Links, edge, side } from './links.js';
+import { Links } from './links.js';
 import { Part, keep, make, motionIsWelcome, setAttribute } from './part.js';
 
-/** @import { Box, Link } from './links.js' */
+/** @import { Link } from './links.js' */
 /** @import { NodeState } from './node.js' */
 
 /**
  * @typedef {object} PictureState
  * @property {string} label what a screen reader calls it
- * @property {NodeState[][]} [columns] side by side, each from top to bottom; on a narrow screen below
+ * @property {NodeState[][]} columns side by side, each from top to bottom; on a narrow screen below
  *   one another
- * @property {NodeState[]} [ring] or in a circle, clockwise from the top
  * @property {Link[]} [links]
  *
  * @typedef {Map<string, {node: Element | null, box: DOMRect}>} Places of things, by their ids
@@ -26,15 +25,14 @@ export class Picture extends Part {
 
   build() {
     this.setAttribute('role', 'group');
-    this.append(this.#nodes, ...this.#links.elements);
+    this.append(this.#nodes, this.#links.element);
     this.#resized.observe(this.#nodes);
   }
 
   /** @param {PictureState} state */
   draw(state) {
     setAttribute(this, 'aria-label', state.label);
-    const groups = state.ring ? [state.ring] : (state.columns ?? []);
-    this.#nodes.classList.toggle('lab-ring', state.ring !== undefined);
+    const groups = state.columns;
     const isFirst = this.#nodes.childElementCount === 0;
     const before = this.#placesOfThings();
     keep(
@@ -44,7 +42,6 @@ export class Picture extends Part {
       makeList,
       (list, { nodes }) => drawNodes(list, nodes),
     );
-    if (state.ring) placeInRing([...this.#nodes.children[0].children]);
     this.#drawLinks();
     if (!isFirst && motionIsWelcome()) this.#travel(before, groups.flat());
   }
@@ -74,7 +71,7 @@ export class Picture extends Part {
       if (width === 0) continue; // not shown yet, or not now
       boxes.set(id, { x: x + width / 2 - whole.x, y: y + height / 2 - whole.y, width, height });
     }
-    this.#links.draw(this.state.links ?? [], boxes, this.state.ring ? edge : side);
+    this.#links.draw(this.state.links ?? [], boxes);
   }
 
   /**
@@ -125,16 +122,6 @@ function drawNodes(list, nodes) {
   const makeNode = () => make('li', '', document.createElement('lab-node'));
   keep(list, nodes, (node) => node.id, makeNode, (item, node) => {
     /** @type {Part} */ (item.children[0]).state = node;
-  });
-}
-
-/** @param {Element[]} items */
-function placeInRing(items) {
-  items.forEach((item, index) => {
-    const angle = (2 * Math.PI * index) / items.length;
-    const { style } = /** @type {HTMLElement} */ (item);
-    style.left = `${(50 + 34 * Math.sin(angle)).toFixed(2)}%`;
-    style.top = `${(50 - 38 * Math.cos(angle)).toFixed(2)}%`;
   });
 }
 

@@ -44,6 +44,9 @@ export function logTable(logs, width) {
 /** @type {(end: number) => Chip} */
 const behind = (end) => ({ text: 'ends', note: `at ${end}`, tone: 'warning' });
 
+/** The value of a replica of which only the version is known. */
+export const UNKNOWN = '…';
+
 /** @typedef {{version: string, value?: string}} Replica a version such as "2.7"; a deleted key has no value */
 
 /** @type {(a: Replica, b: Replica) => number} */
@@ -61,7 +64,8 @@ export function replicaChips(replicas) {
     if (!replica) return { text: 'none', note: 'no version', tone: 'quiet', pending: 'missing' };
     const { version, value } = replica;
     const text = value ?? '(deleted)';
-    if (present.some((other) => other.version === version && other.value !== value)) {
+    const rivals = present.filter((other) => other.version === version && other.value !== UNKNOWN);
+    if (value !== UNKNOWN && rivals.some((other) => other.value !== value)) {
       return { text, note: `${version}, conflict`, tone: 'bad' };
     }
     return version === newest?.version

@@ -1,5 +1,5 @@
 // Puts each sample's JSON below it, to be changed.
-import './copies.js';
+import './cluster.js';
 import './events.js';
 import './picture.js';
 import { make } from './part.js';

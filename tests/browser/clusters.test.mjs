@@ -11,7 +11,7 @@ const SYSTEMS = [
   { system: 'raft', program: process.env.RAFT, key: 'photo-size' },
 ];
 
-const leaderOn = (page) => page.locator('lab-node', { hasText: 'leader' });
+const leaderOn = (page) => page.locator('.lab-member', { hasText: 'leader' });
 
 for (const { system, program, key } of SYSTEMS) {
   describe(system, () => {
@@ -22,11 +22,16 @@ for (const { system, program, key } of SYSTEMS) {
       const page = await browser.page({ at: nodes.originOf(node), ...options });
       await page.goto('/');
       await leaderOn(page).waitFor();
+      await page.getByText('3 of 3 nodes are responding').waitFor();
       return page;
     }
 
+    /** The cluster's own nodes are the only other servers that a dashboard may ask. */
+    const troubleOf = (page) =>
+      trouble(page).filter((text) => ![0, 1, 2].some((node) => text.includes(`machine: ${nodes.originOf(node)}/`)));
+
     before(async () => {
-      nodes = await threeNodes(program, `${process.env.DATA}/${system}`);
+      nodes = await threeNodes(program, `${process.env.DATA}/${system}`, { sharesDashboards: true });
       browser = await openAt(nodes.originOf(0), nodes.stopAll);
       await nodes.startAll();
     });
@@ -38,31 +43,58 @@ for (const { system, program, key } of SYSTEMS) {
       await writer.keyboard.type(HOSTILE);
       await writer.keyboard.press('Enter');
       await writer.getByText(`Done: ${key} has version`).waitFor();
-      await reader.getByRole('row', { name: key }).waitFor();
+      await reader.getByRole('cell', { name: HOSTILE }).nth(2).waitFor(); // on all three nodes
       await tabTo(reader, '[value=GET]');
       await reader.keyboard.press('Enter');
       await reader.getByText(`${key} is “${HOSTILE}”`).waitFor();
-      assert.deepEqual([...trouble(writer), ...trouble(reader)], []);
+      assert.deepEqual([...troubleOf(writer), ...troubleOf(reader)], []);
     });
 
     test('it can be read in light and dark, on a desk and on a phone', async () => {
       for (const scheme of ['light', 'dark']) {
         for (const width of [1280, 390]) {
           const page = await visit(0, { scheme, size: [width, 900] });
-          assert.deepEqual([...(await inaccessible(page)), ...(await wider(page)), ...trouble(page)], []);
+          assert.deepEqual([...(await inaccessible(page)), ...(await wider(page)), ...troubleOf(page)], []);
           await shot(page, `${system}-live-${scheme}-${width}`);
           await page.close();
         }
       }
     });
 
-    test('when the leader dies its page says so, and the others show the next', async () => {
+    test('when the leader dies, its own page shows the next one and can still write', async () => {
       const name = await leaderOn(await visit(0)).locator('.lab-title').textContent();
       const leader = Number(name.match(/\d/)[0]) - 1;
-      const [own, other] = [await visit(leader), await visit((leader + 1) % 3)];
+      const own = await visit(leader);
       await nodes.stop(leader);
-      await own.getByText('node does not answer').waitFor();
-      await leaderOn(other).filter({ hasNotText: name }).waitFor();
+      await own.getByText(`This page came from ${name}, which is not responding. 2 of 3`).waitFor();
+      await own.locator('.lab-member', { hasText: `${name} not responding` }).waitFor();
+      const next = await leaderOn(own).locator('.lab-title').textContent();
+      await own.getByLabel('Send to').selectOption({ label: next });
+      await own.getByLabel('Value').fill('after.jpg');
+      await own.getByRole('button', { name: 'Write' }).click();
+      await own.getByRole('cell', { name: 'after.jpg' }).nth(1).waitFor();
+      await shot(own, `${system}-live-failover`);
+      assert.deepEqual(await inaccessible(own), []);
     });
+  });
+
+  test(`${system}: without --dashboard-ports, a page asks only its own node and still shows a failover`, async (t) => {
+    const nodes = await threeNodes(program, `${process.env.DATA}/${system}-alone`);
+    const browser = await openAt(nodes.originOf(0), nodes.stopAll);
+    t.after(() => browser.close());
+    await nodes.startAll();
+    const page = await browser.page();
+    await page.goto('/');
+    const name = await leaderOn(page).locator('.lab-title').textContent();
+    const leader = Number(name.match(/\d/)[0]) - 1;
+    const other = await browser.page({ at: nodes.originOf((leader + 1) % 3) });
+    await other.goto('/');
+    await leaderOn(other).waitFor();
+    await other.getByRole('button', { name: 'Write' }).click();
+    await other.getByRole('row', { name: key }).waitFor();
+    await nodes.stop(leader);
+    await leaderOn(other).filter({ hasNotText: name }).waitFor();
+    await shot(other, `${system}-live-alone`);
+    assert.deepEqual(trouble(other), []);
   });
 }

@@ -15,7 +15,7 @@ async function freePort() {
 }
 
 /** Three nodes of `program`, counted from 0 and not started yet. Their data goes below `folder`. */
-export async function threeNodes(program, folder) {
+export async function threeNodes(program, folder, { sharesDashboards = false } = {}) {
   const free = new Set();
   while (free.size < 6) free.add(await freePort());
   const ports = [...free];
@@ -24,6 +24,7 @@ export async function threeNodes(program, folder) {
 
   async function start(node) {
     const flags = ['--id', node + 1, '--port', ports[node], '--peers', peers.join(), '--data-dir', `${folder}/${node}`];
+    if (sharesDashboards) flags.push('--dashboard-ports', ports.slice(0, 3).join());
     const started = spawn(program, flags.map(String), { stdio: ['ignore', 'ignore', 'pipe'] });
     running.set(node, started);
     started.once('exit', () => running.delete(node));

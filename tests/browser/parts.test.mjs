@@ -33,8 +33,8 @@ test('every part can be read in light and dark, on a desk and on a phone', async
     ['phone', 'dark', [390, 844]],
   ]) {
     const page = await visit({ scheme, size });
-    for (const text of ['Bob has said nothing for 4 s.', 'candidate', 'Ann has done crane.jpg.', '4, old']) {
-      await page.locator('lab-picture, lab-events, lab-copies').getByText(text).waitFor();
+    for (const text of ['Bob has said nothing for 4 s.', 'candidate', 'Ann has done crane.jpg.', '8 MB']) {
+      await page.locator('lab-picture, lab-events, lab-cluster').getByText(text).waitFor();
     }
     assert.deepEqual([...trouble(page), ...(await inaccessible(page)), ...(await wider(page))], [], name);
     await shot(page, `parts-${name}`);
@@ -50,7 +50,7 @@ test('a state that comes again changes nothing', async () => {
     observer.observe(document.querySelector('main'), {
       subtree: true, childList: true, attributes: true, characterData: true,
     });
-    const parts = 'lab-picture, lab-events, lab-table, lab-copies';
+    const parts = 'lab-picture, lab-events, lab-table, lab-cluster';
     for (const part of document.querySelectorAll(parts)) part.state = structuredClone(part.state);
     await new Promise((resolve) => setTimeout(resolve, 100));
     return seen;
@@ -90,18 +90,13 @@ test('nothing moves for somebody who asked for less motion', async () => {
   assert.equal(await runs(page), '0s');
 });
 
-test('a message is where its state says, or goes its way once', async () => {
+test('a message is where its state says', async () => {
   const page = await visit();
-  const ring = page.locator('lab-picture').nth(1);
-  const [entry, from, to] = await Promise.all(
-    ['.lab-traveller >> text=entry 121', 'lab-node >> text=node-1', 'lab-node >> text=node-2'].map((where) =>
-      ring.locator(where).first().boundingBox(),
-    ),
-  );
-  assert.ok(entry.x > from.x && entry.x < to.x && entry.y > from.y && entry.y < to.y);
-  const vote = ring.locator('.lab-traveller', { hasText: 'vote?' });
-  await page.waitForTimeout(1000);
-  assert.equal(await vote.evaluate((element) => getComputedStyle(element).opacity), '0');
+  const box = (text) => page.locator('.lab-packet, .lab-member').filter({ hasText: text }).boundingBox();
+  const [entry, from, to] = await Promise.all(['entry 121', 'node-1', 'node-2'].map(box));
+  assert.ok(entry.x > from.x && entry.x < to.x && entry.y > from.y && entry.y < to.y + to.height);
+  await change(page, 'lab-cluster', 'state.packets[0].at = 0.9');
+  assert.ok((await box('entry 121')).x > entry.x);
 });
 
 test('a screen reader is told the newest event, and not each of many', async () => {
@@ -119,15 +114,4 @@ test('a screen reader is told the newest event, and not each of many', async () 
   await page.waitForTimeout(5000);
   await happen(8);
   assert.equal(await spoken.textContent(), 'Event 8. Before that: 1 more.');
-});
-
-test('a copy that was old is lit up when it is as new as the others', async () => {
-  const page = await visit();
-  const cell = page.locator('lab-copies tr', { hasText: 'birds' }).locator('td').nth(1);
-  assert.equal(await cell.innerText(), '4, old');
-  assert.equal(await cell.getAttribute('mood'), 'warning');
-  await change(page, 'lab-copies', "state.rows[0].versions['node-2'] = '5'");
-  assert.equal(await cell.innerText(), '5');
-  assert.equal(await cell.getAttribute('mood'), null);
-  assert.equal(await cell.evaluate((element) => element.getAnimations().length), 1);
 });

@@ -56,7 +56,7 @@ async function makeDeadLetter(queue, payload) {
 async function visit(options) {
   const page = await browser.page(options);
   await page.goto('/');
-  await page.getByText('Live: asked twice a second.').waitFor();
+  await page.getByText('Live: updated twice a second.').waitFor();
   return page;
 }
 
@@ -93,7 +93,7 @@ test('a photo is followed from the queue to a worker and on', async () => {
   await ack('flow', task);
   await thing(page, 'flow', 'Completed', 'wren.jpg');
   await count(page, 'flow', 'Completed', 1);
-  await section(page, 'flow').getByText('Nothing so far. Kill a worker').waitFor();
+  await section(page, 'flow').getByText('None so far. Kill a worker').waitFor();
   await ask('POST', '/queues/flow/tasks', { payload: 2, delay_ms: 60000 });
   await thing(page, 'flow', 'Pending', /^task \d+ in (60|59|58) s$/);
   assert.deepEqual(trouble(page), []);
@@ -109,7 +109,7 @@ test("the page says how long a worker has been silent, and when its photo goes b
     await route.fulfill({ response, json: { ...state, now_ms: state.now_ms + 400000 } }); // later, without waiting
   });
   await node(page, 'silent', 'ann')
-    .getByText(/^ann has said nothing for 4\d\d s\. crane\.jpg goes back in [12]\d\d s\.$/)
+    .getByText(/^ann has been silent for 4\d\d s\. crane\.jpg is requeued in [12]\d\d s\.$/)
     .waitFor();
   await page.unrouteAll({ behavior: 'ignoreErrors' });
 });
@@ -129,15 +129,15 @@ test("a silent worker's photo goes to another, and the page tells how", async ()
   assert.equal(late.status, 409);
   const photo = `crane.jpg (task ${lost.id})`;
   const events = section(page, 'lost').locator('lab-events li > span');
-  await events.filter({ hasText: 'ann came back' }).waitFor();
+  await events.filter({ hasText: 'ann reported on' }).waitFor();
   const told = await events.allInnerTexts();
   assert.deepEqual(told, [
-    `ann came back with ${photo}: too late, it was taken away.`,
+    `ann reported on ${photo} after its lease had expired, and was rejected.`,
     `bob completed ${photo}.`,
-    `bob got ${photo}: attempt 2.`,
-    `ann said nothing for 1 s and lost ${photo}.`,
+    `bob leased ${photo}: attempt 2.`,
+    `ann's lease on ${photo} expired after 1 s.`,
   ]);
-  await node(page, 'lost', 'ann').getByText(/^Nothing heard for \d+ s\.$/).waitFor();
+  await node(page, 'lost', 'ann').getByText(/^No contact for \d+ s\.$/).waitFor();
   assert.deepEqual(trouble(page), []);
 });
 
@@ -157,7 +157,7 @@ test('the page shows when a wrong core gives one photo to two workers', async ()
   });
   await thing(page, 'wrong', 'bob', 'wren.jpg');
   await thing(page, 'wrong', 'ann', 'wren.jpg');
-  const told = /^bob got wren\.jpg \(task \d+\), and another worker still has it\.$/;
+  const told = /^bob leased wren\.jpg \(task \d+\) while another worker still holds it\.$/;
   await section(page, 'wrong').getByText(told).first().waitFor();
   assert.deepEqual(trouble(page), []);
   await page.unrouteAll({ behavior: 'ignoreErrors' });
@@ -197,7 +197,7 @@ test('dead letters are retried and dropped without a mouse, and the focus is not
   await page.waitForTimeout(2500); // the page asks again meanwhile
   await page.keyboard.press('Enter');
   await count(page, 'dead', 'Dead letters', 1);
-  await page.getByText(`Task ${ids[0]} has all its attempts again.`).waitFor();
+  await page.getByText(`Task ${ids[0]} is pending again, with its attempts reset.`).waitFor();
   const focused = () => page.evaluate(() => document.activeElement.getAttribute('aria-label'));
   assert.equal(await focused(), `Retry task ${ids[1]}`);
   await page.keyboard.press('Tab');
@@ -231,13 +231,13 @@ test('a press without an answer is told as unknown, a refused one with its reaso
   const press = () => page.getByRole('button', { name: `Retry task ${id}` }).click();
   await page.route('**/retry', (route) => route.abort());
   await press();
-  await page.getByText(`No answer: nobody knows whether that happened to task ${id}.`).waitFor();
+  await page.getByText(`No response, so task ${id} may or may not have changed.`).waitFor();
   await page.unroute('**/retry');
   await page.route('**/retry', (route) =>
     route.fulfill({ status: 507, json: { detail: "the broker's disk is full" } }),
   );
   await press();
-  await page.getByText("That did not work: the broker's disk is full.").waitFor();
+  await page.getByText("The broker rejected that: the broker's disk is full.").waitFor();
   assert.match(await page.locator('#status').innerText(), /^Live/);
 });
 
@@ -266,7 +266,7 @@ test('what comes from outside stays text', async () => {
   const page = await visit();
   await section(page, 'hostile').getByText(JSON.stringify(HOSTILE)).waitFor();
   assert.equal(await page.locator('img').count(), 0);
-  assert.equal(await page.title(), 'The queue, live');
+  assert.equal(await page.title(), 'Queue dashboard');
   assert.deepEqual(trouble(page), []);
 });
 
@@ -287,9 +287,9 @@ test('it can be read in light and dark, on a desk and on a phone', async () => {
 test('a broker that is gone is told of, and found again', async () => {
   const page = await visit();
   await stop();
-  await page.getByText(/The broker does not answer. This is what it said at .*Trying again/).waitFor();
+  await page.getByText(/The broker is not responding. Its last response was at .*Retrying/).waitFor();
   await start(Number(new URL(browser.origin).port));
-  await page.getByText('Live: asked twice a second.').waitFor();
+  await page.getByText('Live: updated twice a second.').waitFor();
   await ask('POST', '/queues/again/tasks', { payload: 1 });
   await count(page, 'again', 'Pending', 1);
 });

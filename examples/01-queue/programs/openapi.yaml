@@ -495,7 +495,8 @@ paths:
         in: path
         required: true
         schema:
-          enum: [bar.js, copies.js, events.js, frame.css, links.js, node.js, part.js, parts.css, picture.js, table.js]
+          enum: [bar.js, cluster.css, cluster.js, dashboard.js, events.js, frame.css, layout.js, links.js, node.js,
+            part.js, parts.css, picture.js, ports.json, replicas.js, table.js]
     get:
       operationId: page_part
       summary: What the live pages of all systems share
@@ -505,6 +506,7 @@ paths:
           content:
             text/javascript: {schema: {type: string}}
             text/css: {schema: {type: string}}
+            application/json: {schema: {type: array, items: {type: integer}}}
         "400": {$ref: "#/components/responses/BadRequest"}
         "404": {$ref: "#/components/responses/NotFound"}
         "405": {$ref: "#/components/responses/OtherMethod"}

@@ -4,6 +4,7 @@
 #include "members.hpp"
 #include "messages_wire.hpp"
 #include "net/program.hpp"
+#include "page/ports.hpp"
 #include "story.hpp"
 #include "system.hpp"
 #include "system/node_main.hpp"
@@ -51,7 +52,13 @@ int main(int argc, char** argv) {
             "1=127.0.0.1:4211,2=127.0.0.1:4212,... The cluster forms once all of them are running. "
             "Omit it to run a single node");
   add_store_flags(flags, config);
+  std::string dashboard_ports;
+  flags.add("--dashboard-ports", dashboard_ports, page::ports_help);
   flags.check([&] {
+    if (auto wrong = page::share_between(dashboard_ports, options.allowed_origins);
+        !wrong.empty()) {
+      return wrong;
+    }
     if (!flags.given("--port")) {
       options.http.port = static_cast<std::uint16_t>(4200 + options.node.value);
     }

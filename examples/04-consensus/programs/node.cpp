@@ -5,6 +5,7 @@
 #include "http.hpp"
 #include "messages_wire.hpp"
 #include "net/program.hpp"
+#include "page/ports.hpp"
 #include "story.hpp"
 #include "system.hpp"
 #include "system/node_main.hpp"
@@ -76,7 +77,13 @@ int main(int argc, char** argv) {
              "Turn --data-dir into a new single-node cluster, then exit. Use this to restore a "
              "backup, or after losing a majority of the disks");
   add_raft_flags(flags, config);
+  std::string dashboard_ports;
+  flags.add("--dashboard-ports", dashboard_ports, page::ports_help);
   flags.check([&] {
+    if (auto wrong = page::share_between(dashboard_ports, options.allowed_origins);
+        !wrong.empty()) {
+      return wrong;
+    }
     const auto named = raft::peers_in(peers);
     if (!named) return "--peers: " + named.error();
     if (flags.given("--core") && (alone || named->size() < 2)) {

@@ -407,7 +407,8 @@ paths:
         in: path
         required: true
         schema:
-          enum: [bar.js, copies.js, events.js, frame.css, links.js, node.js, part.js, parts.css, picture.js, table.js]
+          enum: [bar.js, cluster.css, cluster.js, dashboard.js, events.js, frame.css, layout.js, links.js, node.js,
+            part.js, parts.css, picture.js, ports.json, replicas.js, table.js]
     get:
       operationId: page_part
       summary: Files shared by all dashboards
@@ -417,6 +418,7 @@ paths:
           content:
             text/javascript: {schema: {type: string}}
             text/css: {schema: {type: string}}
+            application/json: {schema: {type: array, items: {type: integer}}}
         "400": {$ref: "#/components/responses/BadRequest"}
         "404":
           description: There is no such file.

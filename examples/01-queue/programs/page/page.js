@@ -62,13 +62,13 @@ async function refresh() {
   try {
     showIt = await look();
   } catch (error) {
-    const heard = lastHeard ? ` This is what it said at ${lastHeard.toLocaleTimeString('en-GB')}.` : '';
-    const wrong = error instanceof Refused ? `says: ${error.message}.` : 'does not answer.';
-    report(`The broker ${wrong}${heard} Trying again …`, true);
+    const heard = lastHeard ? ` Its last response was at ${lastHeard.toLocaleTimeString('en-GB')}.` : '';
+    const wrong = error instanceof Refused ? `reports: ${error.message}.` : 'is not responding.';
+    report(`The broker ${wrong}${heard} Retrying…`, true);
     return;
   }
   lastHeard = new Date();
-  report('Live: asked twice a second.', false);
+  report('Live: updated twice a second.', false);
   showIt();
 }
 
@@ -136,7 +136,7 @@ function ratesOf({ queue, pending, processing = 0, completed = 0, failed = 0, dr
   const first = recent[0] ?? sample;
   const rate = (/** @type {'entered' | 'completed'} */ what) => {
     const perSecond = ((sample[what] - first[what]) * 1000) / Math.max(1, now - first.at);
-    return `${Math.max(0, perSecond).toFixed(1)} a second`;
+    return `${Math.max(0, perSecond).toFixed(1)} per second`;
   };
   return { in: rate('entered'), out: rate('completed') };
 }
@@ -156,7 +156,7 @@ async function press(queue, { row: id, action, sure }) {
   const path = `${queuePath(queue)}/dead/${id}`;
   const did =
     action === 'retry'
-      ? await tryTo(() => ask(`${path}/retry`, 'POST'), id, `Task ${id} has all its attempts again.`)
+      ? await tryTo(() => ask(`${path}/retry`, 'POST'), id, `Task ${id} is pending again, with its attempts reset.`)
       : await tryTo(() => ask(path, 'DELETE'), id, `Task ${id} is dropped.`);
   if (did) await refresh(); // takes its row away
   busy.delete(id);
@@ -174,8 +174,8 @@ async function tryTo(what, id, done) {
     tell(done);
     return true;
   } catch (error) {
-    if (error instanceof Refused) tell(`That did not work: ${error.message}.`);
-    else tell(`No answer: nobody knows whether that happened to task ${id}. Look at the list.`);
+    if (error instanceof Refused) tell(`The broker rejected that: ${error.message}.`);
+    else tell(`No response, so task ${id} may or may not have changed. Check the list.`);
     return false;
   }
 }

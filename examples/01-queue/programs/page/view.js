@@ -110,7 +110,7 @@ export function queuesOf({ queues, workers }) {
  * @param {State} state
  * @param {Queue} queue
  * @param {Task[]} dead the first of its dead letters
- * @param {{in?: string, out?: string}} rates "2.0 a second"
+ * @param {{in?: string, out?: string}} rates "2.0 per second"
  * @returns {PictureState}
  */
 export function pictureOf(state, queue, dead, rates) {
@@ -119,12 +119,12 @@ export function pictureOf(state, queue, dead, rates) {
     label: `How tasks go through the queue ${queue.queue}`,
     columns: [
       [pendingNode(state, queue, rates.in)],
-      workers.length > 0 ? workers : [{ id: 'nobody', title: 'No worker', note: 'Nobody asks for tasks.' }],
+      workers.length > 0 ? workers : [{ id: 'nobody', title: 'No worker', note: 'No worker is polling this queue.' }],
       [completedNode(state, queue, rates.out), deadNode(queue, dead)],
     ],
     links: workers.filter(({ mood }) => mood !== 'bad').flatMap(({ id }) => /** @type {Link[]} */ ([
-      { from: 'pending', to: id, ways: 'one' },
-      { from: id, to: 'completed', ways: 'one' },
+      { from: 'pending', to: id },
+      { from: id, to: 'completed' },
     ])),
   };
 }
@@ -138,7 +138,7 @@ export function pictureOf(state, queue, dead, rates) {
 function pendingNode({ tasks, now_ms }, queue, rate) {
   const pending = tasks.filter((task) => task.queue === queue.queue && task.state === 'pending');
   const things = pending.slice(0, MOST_PENDING).map((task) => pendingThing(task, now_ms));
-  const note = rate && `${rate} come in`;
+  const note = rate && `${rate} arriving`;
   const others = more(queue.pending, things.length);
   return { id: 'pending', title: 'Pending', count: count(queue.pending), note, things, more: others };
 }
@@ -255,8 +255,8 @@ function idleWorker(name, worker, now) {
   const silent = worker && !worker.asking ? now - worker.heard_at_ms : 0;
   const node = { id: idOf(name), title: name, things: [] };
   return silent < GONE_AFTER_MS
-    ? { ...node, bar: { left: 0, words: 'Waits for a task.' } }
-    : { ...node, mood: 'bad', bar: { left: 0, words: `Nothing heard for ${passed(silent)}.` } };
+    ? { ...node, bar: { left: 0, words: 'Waiting for a task.' } }
+    : { ...node, mood: 'bad', bar: { left: 0, words: `No contact for ${passed(silent)}.` } };
 }
 
 /**
@@ -276,7 +276,7 @@ function busyWorker(name, held, worker, state) {
   const silent = now - Math.max(heard_at_ms, worker?.heard_at_ms ?? 0);
   // Whoever needs longer asks for more time when half of the lease is over.
   if (silent < 0.55 * lease) return { ...node, bar: { left: rest / lease, words: `${left(rest)} left` } };
-  const words = `${name} has said nothing for ${passed(silent)}. ${nameOf(held[0])} goes back in ${left(rest)}.`;
+  const words = `${name} has been silent for ${passed(silent)}. ${nameOf(held[0])} is requeued in ${left(rest)}.`;
   return { ...node, mood: 'warning', bar: { left: rest / lease, words } };
 }
 
@@ -300,8 +300,8 @@ function heldThing(task, id) {
 export function eventsOf({ incidents }, queue) {
   const here = incidents.filter(({ task }) => task.queue === queue).slice(-MOST_INCIDENTS).reverse();
   return {
-    title: 'What went wrong',
-    none: 'Nothing so far. Kill a worker, and see what happens to its task.',
+    title: 'Failures and retries',
+    none: 'None so far. Kill a worker, and see what happens to its task.',
     events: here.map(happeningOf),
   };
 }
@@ -332,23 +332,23 @@ function wordsOf(turn, { worker, attempt, max_attempts, heard_at_ms = 0, expires
   const last = attempt === max_attempts ? ` That was attempt ${attempt} of ${max_attempts}.` : '';
   switch (turn) {
     case 'expired':
-      return ['warning', `${worker} said nothing for ${passed(expires_at_ms - heard_at_ms)} and lost ${name}.${last}`];
+      return ['warning', `${worker}'s lease on ${name} expired after ${passed(expires_at_ms - heard_at_ms)}.${last}`];
     case 'returned':
-      return ['warning', `${worker} could not do ${name} and gave it back.${last}`];
+      return ['warning', `${worker} failed to process ${name} and sent a nack.${last}`];
     case 'leased':
-      return [undefined, `${worker} got ${name}: attempt ${attempt}.`];
+      return [undefined, `${worker} leased ${name}: attempt ${attempt}.`];
     case 'shared':
-      return ['bad', `${worker} got ${name}, and another worker still has it.`];
+      return ['bad', `${worker} leased ${name} while another worker still holds it.`];
     case 'completed':
       return ['good', `${worker} completed ${name}.`];
     default:
-      return ['warning', `${worker} came back with ${name}: too late, it was taken away.`];
+      return ['warning', `${worker} reported on ${name} after its lease had expired, and was rejected.`];
   }
 }
 
 // ---- Dead letters -------------------------------------------------------------------------------
 
-const ENDS = { nacked: 'the last worker could not do it', expired: 'the last lease expired' };
+const ENDS = { nacked: 'the last worker sent a nack', expired: 'the last lease expired' };
 
 /**
  * @param {Queue} queue
@@ -359,7 +359,7 @@ export function tableOf({ failed = 0 }, dead) {
   const some = failed > dead.length ? ` (the first ${dead.length} of ${count(failed)})` : '';
   return {
     caption: dead.length > 0 ? `Dead letters${some}` : 'No dead letters',
-    columns: ['Task', 'What went wrong', 'Payload', 'What now'],
+    columns: ['Task', 'Cause', 'Payload', 'Actions'],
     rows: dead.map((task) => ({
       id: task.id,
       cells: [

@@ -1,104 +1,98 @@
-// What the node says of itself and the others, as states of the page's parts.
+// The nodes' responses as the states of the dashboard's components.
+import { replicaChips, UNKNOWN } from './page/replicas.js';
 
-/** @import { CopiesState } from './page/copies.js' */
-/** @import { Link } from './page/links.js' */
-/** @import { NodeState } from './page/node.js' */
-/** @import { PictureState } from './page/picture.js' */
+/** @import { Chip, Table } from './page/cluster.js' */
+/** @import { Node, Report } from './page/dashboard.js' */
+/** @import { Replica } from './page/replicas.js' */
 
 /**
- * As openapi.yaml tells of them.
- *
- * @typedef {{id: number, address: string, heard: boolean, same_copies: boolean}} Member
+ * As in openapi.yaml.
  *
  * @typedef {object} Cluster
  * @property {number} id
- * @property {'follower' | 'candidate' | 'leader'} role
+ * @property {Report['role']} role
  * @property {number} epoch
  * @property {number} [leader]
- * @property {boolean} hears_majority
- * @property {Member[]} members
+ * @property {{id: number, heard: boolean}[]} members
  *
  * @typedef {{key: string, version: string, deleted: boolean, others: {id: number, version: string}[]}} Copy
  * @typedef {{copies: Copy[], more: boolean}} Copies
+ *
+ * @typedef {Report & {replicas: Map<string, Replica & Copy>, hasMore: boolean}} StoreReport
+ * @typedef {(path: string) => Promise<Response>} Get
  */
 
-const nameOf = (/** @type {number} */ id) => `store-${id}`;
+const MAX_KEYS = 20;
+const MAX_VALUE_BYTES = 60;
 
 /**
- * @param {Cluster} cluster
- * @returns {PictureState}
+ * A read at level one is served from the node's own replica. A long or binary value is shown as its size.
+ * @type {(get: Get, copy: Copy) => Promise<Replica & Copy>}
  */
-export function pictureOf(cluster) {
-  /** @type {NodeState[]} */
-  const ring = cluster.members.map((member) => {
-    const isThis = member.id === cluster.id;
-    const leads = member.id === cluster.leader;
-    return {
-      id: nameOf(member.id),
-      title: nameOf(member.id),
-      role: leads ? 'leader' : '',
-      mood: member.heard ? (leads ? 'good' : undefined) : 'bad',
-      note: isThis ? `this node, epoch ${cluster.epoch}` : noteOf(member),
-    };
-  });
-  /** @type {Link[]} */
-  const links = cluster.members
-    .filter((member) => member.id !== cluster.id)
-    .map((member) => ({
-      from: nameOf(cluster.id),
-      to: nameOf(member.id),
-      ways: member.heard ? 'both' : 'none',
-      words: `${nameOf(cluster.id)} ${member.heard ? 'hears' : 'does not hear'} ${nameOf(member.id)}`,
-    }));
-  return { label: 'The nodes, and whom this one hears', ring, links };
+async function readReplica(get, copy) {
+  if (copy.deleted) return copy;
+  const response = await get(`kv/${encodeURIComponent(copy.key)}?level=one`);
+  const bytes = await response.arrayBuffer();
+  const version = response.headers.get('ETag')?.replaceAll('"', '');
+  // The key was deleted meanwhile, or the node is too busy: the next poll tries again.
+  if (!response.ok || !version) return { ...copy, value: UNKNOWN };
+  const text = bytes.byteLength <= MAX_VALUE_BYTES ? new TextDecoder().decode(bytes) : '\uFFFD';
+  return { ...copy, version, value: text.includes('\uFFFD') ? `<${bytes.byteLength} B>` : text };
 }
 
-/** @param {Member} member */
-function noteOf(member) {
-  if (!member.heard) return 'not heard';
-  return member.same_copies ? 'has the same copies' : 'has other copies';
-}
-
-/**
- * @param {Cluster} cluster
- * @param {Copies} copies
- * @returns {CopiesState}
- */
-export function copiesOf(cluster, { copies }) {
-  return {
-    caption: 'Which version each node has',
-    keys: 'Key',
-    nodes: cluster.members.map((member) => nameOf(member.id)),
-    rows: copies.map((copy) => {
-      const all = [{ id: cluster.id, version: copy.version }, ...copy.others];
-      return {
-        key: copy.deleted ? `${copy.key} (deleted)` : copy.key,
-        newest: all.map((one) => one.version).reduce(newer),
-        versions: Object.fromEntries(all.map((one) => [nameOf(one.id), one.version === '0.0' ? null : one.version])),
-      };
+/** @type {(get: Get, previous?: StoreReport) => Promise<StoreReport>} */
+export async function readReport(get, previous) {
+  /** @type {[Cluster, Copies]} */
+  const [{ id, role, epoch, leader, members }, { copies, more }] = await Promise.all([
+    get('cluster').then((response) => response.json()),
+    get('copies').then((response) => response.json()),
+  ]);
+  const replicas = await Promise.all(
+    copies.slice(0, MAX_KEYS).map((copy) => {
+      const { version, value } = previous?.replicas.get(copy.key) ?? {};
+      return version === copy.version && value !== UNKNOWN ? { ...copy, value } : readReplica(get, copy);
     }),
+  );
+  return {
+    id,
+    role,
+    leader,
+    note: `epoch ${epoch}`,
+    members: members.map((member) => member.id),
+    reaches: new Map(members.map((member) => [member.id, member.heard])),
+    replicas: new Map(replicas.map((replica) => [replica.key, replica])),
+    hasMore: more || copies.length > MAX_KEYS,
   };
 }
 
 /**
- * @param {string} a
- * @param {string} b
+ * For a node that this page cannot read, another node may know the version.
+ * @type {(nodes: Node<StoreReport>[], key: string) => Chip[][]}
  */
-function newer(a, b) {
-  const [epochA = 0, numberA = 0] = a.split('.').map(Number);
-  const [epochB = 0, numberB = 0] = b.split('.').map(Number);
-  return epochA > epochB || (epochA === epochB && numberA > numberB) ? a : b;
+function cellsOf(nodes, key) {
+  const read = nodes.flatMap(({ report }) => report?.replicas.get(key) ?? []);
+  const replicas = nodes.map(({ id, report }) => {
+    // A node lists only its first keys, so the absence of a later one means nothing.
+    if (report) return report.replicas.get(key) ?? (report.hasMore ? null : undefined);
+    const version = read.flatMap(({ others }) => others).find((other) => other.id === id)?.version;
+    if (!version) return null;
+    return version === '0.0' ? undefined : (read.find((one) => one.version === version) ?? { version, value: UNKNOWN });
+  });
+  return replicaChips(replicas.map((replica) => replica ?? undefined)).map((chip, index) => {
+    const { report, isLive } = nodes[index];
+    if (replicas[index] === null) return [{ text: 'unknown', tone: 'quiet' }];
+    return [report && !isLive ? { ...chip, tone: 'quiet', pending: 'as last reported' } : chip];
+  });
 }
 
-/**
- * What came of a request, in a sentence.
- *
- * @param {Response} response
- * @param {string} key
- */
-export async function answerOf(response, key) {
-  const version = response.headers.get('ETag')?.replaceAll('"', '');
-  if (response.status === 204) return `Done: ${key} has version ${version}.`;
-  if (response.status === 200) return `${key} is “${await response.text()}”, version ${version}.`;
-  return (await response.json()).detail;
+/** @type {(nodes: Node<StoreReport>[]) => Table} */
+export function replicasOf(nodes) {
+  const keys = [...new Set(nodes.flatMap(({ report }) => [...(report?.replicas.keys() ?? [])]))].sort();
+  const isPartial = keys.length > MAX_KEYS || nodes.some(({ report }) => report?.hasMore);
+  const extent = isPartial ? `the first ${MAX_KEYS} keys` : 'each key';
+  return {
+    caption: keys.length > 0 ? `The value and version of ${extent} on each node` : 'No keys yet. Write one below.',
+    columns: nodes.map(({ title }) => title),
+    rows: keys.slice(0, MAX_KEYS).map((key) => ({ title: key, cells: cellsOf(nodes, key) })),
+  };
 }

@@ -1,139 +1,68 @@
-// What the node says of itself and the others, as states of the page's parts.
+// The nodes' responses as the states of the dashboard's components.
+import { logTable } from './page/replicas.js';
 
+/** @import { Node, Report } from './page/dashboard.js' */
 /** @import { EventsState } from './page/events.js' */
-/** @import { Link } from './page/links.js' */
-/** @import { NodeState } from './page/node.js' */
-/** @import { PictureState } from './page/picture.js' */
-/** @import { TableState } from './page/table.js' */
 
 /**
- * As openapi.yaml tells of them.
+ * As in openapi.yaml.
  *
  * @typedef {object} Cluster
  * @property {number} id
- * @property {'follower' | 'candidate' | 'leader'} role
+ * @property {Report['role']} role
  * @property {number} term
  * @property {number} [leader]
  * @property {number} commit_index
- * @property {number} last_log_index
  * @property {{id: number}[]} members
- *
- * @typedef {{id: number, heard: boolean, match_index?: number}} Other
  *
  * @typedef {object} Log
  * @property {{index: number, term: number, change: string}[]} entries
- * @property {Other[]} nodes
+ * @property {{id: number, heard: boolean}[]} nodes
  * @property {{number: number, at_ms: number, line: string}[]} told
- */
-
-const nameOf = (/** @type {number} */ id) => `node-${id}`;
-
-/** @param {Cluster} cluster */
-export function wordsOf({ id, role, term, leader, commit_index, last_log_index }) {
-  const place =
-    role === 'leader' ? 'leads' : leader ? `follows ${nameOf(leader)}` : 'knows no leader';
-  const log = `Its log goes up to entry ${last_log_index}, committed up to ${commit_index}.`;
-  return `${nameOf(id)} ${place} in term ${term}. ${log}`;
-}
-
-/**
- * @param {Cluster} cluster
- * @param {Log} log
- * @returns {PictureState}
- */
-export function pictureOf(cluster, { nodes }) {
-  const others = new Map(nodes.map((node) => [node.id, node]));
-  /** @type {NodeState[]} */
-  const ring = cluster.members.map(({ id }) => {
-    const other = others.get(id);
-    const leads = id === cluster.leader;
-    return {
-      id: nameOf(id),
-      title: nameOf(id),
-      role: leads ? 'leader' : id === cluster.id && cluster.role === 'candidate' ? 'candidate' : '',
-      mood: other && isAsked(cluster, other) && !other.heard ? 'bad' : leads ? 'good' : undefined,
-      note: other ? noteOf(cluster, other) : `this node: ${entries(cluster.last_log_index)}`,
-    };
-  });
-  /** @type {Link[]} */
-  const links = nodes
-    .filter((other) => isAsked(cluster, other))
-    .map(({ id, heard }) => ({
-      from: nameOf(cluster.id),
-      to: nameOf(id),
-      ways: heard ? 'both' : 'none',
-      words: `${nameOf(cluster.id)} ${heard ? 'hears' : 'does not hear'} ${nameOf(id)}`,
-    }));
-  return { label: 'The nodes, and whom this one hears', ring, links };
-}
-
-/**
- * A leader talks with everybody, a follower with its leader, and whoever knows no leader asks all.
  *
- * @param {Cluster} cluster
- * @param {Other} other
+ * @typedef {Report & {commit: number, log: Log}} RaftReport
  */
-const isAsked = ({ id, leader }, other) => !leader || leader === id || leader === other.id;
 
-/**
- * @param {Cluster} cluster
- * @param {Other} other
- */
-function noteOf(cluster, other) {
-  if (!isAsked(cluster, other)) return 'not known here';
-  if (!other.heard) return 'not heard';
-  return other.match_index === undefined ? 'is heard' : `has ${entries(other.match_index)}`;
-}
+const MAX_EVENTS = 20;
 
-const entries = (/** @type {number} */ count) => (count === 1 ? '1 entry' : `${count} entries`);
-
-/**
- * @param {Cluster} cluster
- * @param {Log} log
- * @returns {TableState}
- */
-export function entriesOf({ commit_index }, { entries: last }) {
+/** @type {(cluster: Cluster, log: Log) => RaftReport} */
+export function reportOf({ id, role, term, leader, commit_index, members }, log) {
+  // Followers exchange no messages with each other while they have a leader.
+  const peers = log.nodes.filter((peer) => !leader || leader === id || leader === peer.id);
   return {
-    caption: 'The end of its log',
-    columns: ['Entry', 'Term', 'Change', 'State'],
-    rows: last.toReversed().map(({ index, term, change }) => ({
-      id: `${index} ${term}`,
-      cells: [
-        String(index),
-        String(term),
-        change,
-        index <= commit_index ? 'committed' : { text: 'not committed', mood: 'warning' },
-      ],
-    })),
+    id,
+    role,
+    leader,
+    note: `term ${term}`,
+    members: members.map((member) => member.id),
+    reaches: new Map(peers.map((peer) => [peer.id, peer.heard])),
+    commit: commit_index,
+    log,
   };
 }
 
 /**
- * @param {Cluster} cluster
- * @param {Log} log
- * @returns {EventsState}
+ * @param {Node<RaftReport>[]} nodes
+ * @param {number} width
  */
-export function storyOf({ id }, { told }) {
+export function logsOf(nodes, width) {
+  const logs = nodes.flatMap(({ title, report, isLive }) =>
+    report ? [{ title, isStale: !isLive, commit: report.commit, entries: report.log.entries }] : [],
+  );
+  return logTable(logs, width);
+}
+
+/** @type {(nodes: Node<RaftReport>[]) => EventsState} */
+export function eventsOf(nodes) {
+  const all = nodes.flatMap(({ title, report }) => (report?.log.told ?? []).map((event) => ({ title, ...event })));
+  const latest = all.sort((a, b) => b.at_ms - a.at_ms || b.number - a.number).slice(0, MAX_EVENTS);
   return {
-    title: `What ${nameOf(id)} has seen`,
+    title: 'Newest first',
     none: 'Nothing yet.',
-    events: told.toReversed().map(({ number, at_ms, line }) => ({
-      id: String(number),
+    events: latest.map(({ title, number, at_ms, line }) => ({
+      id: `${title} ${at_ms} ${number}`,
       time: new Date(at_ms).toLocaleTimeString('en-GB'),
-      text: line.replace('  ', ': '),
+      text: `${title}, ${line.replace('  ', ': ')}`,
     })),
   };
-}
-
-/**
- * What came of a request, in a sentence.
- *
- * @param {Response} response
- * @param {string} key
- */
-export async function answerOf(response, key) {
-  const version = response.headers.get('ETag')?.replaceAll('"', '');
-  if (response.status === 204) return `Done: ${key} has version ${version}.`;
-  if (response.status === 200) return `${key} is “${await response.text()}”, version ${version}.`;
-  return (await response.json()).detail;
 }

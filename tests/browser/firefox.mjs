@@ -64,6 +64,10 @@ class Page {
     await this.#ask('session.new', { capabilities: {} });
     const { contexts } = await this.#ask('browsingContext.getTree', {});
     this.#context = contexts[0].context;
+    await this.goto(url);
+  }
+
+  async goto(url) {
     await this.#ask('browsingContext.navigate', { context: this.#context, url, wait: 'complete' });
   }
 

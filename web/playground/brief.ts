@@ -71,13 +71,14 @@ export class Brief {
   #verdict(stage: string, recording: Recording, now: number): Verdict | undefined {
     const { lesson, fix } = this.#challenge;
     const isReached = (reachedAt(this.#challenge, recording) ?? Infinity) <= now;
-    if (!isReached && now < recording.end) return undefined;
+    const isOver = now >= recording.end;
     if (stage !== fix?.stage) {
       if (isReached) return { tone: "good", title: "Solved.", text: lesson, next: fix?.stage };
-      return { tone: "warning", title: "Not yet.", text: "Rewind and try something else, or start over." };
+      return isOver ? { tone: "warning", title: "Not yet.", text: "Rewind and try something else." } : undefined;
     }
     const next = this.#scenario.stage;
     if (isReached) return { tone: "bad", title: "This plan defeats the next stage too.", text: "", next };
+    if (!isOver) return { tone: "quiet", title: "Same plan, next stage.", text: "The verdict comes at the end.", next };
     return { tone: "accent", title: "The fix holds.", text: fix.lesson, next };
   }
 }

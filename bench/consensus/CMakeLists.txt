@@ -1,8 +1,8 @@
 # Shared with bench/store.
-add_library(bench_clusters STATIC measure.cpp keys.cpp report.cpp nodes.cpp ours.cpp etcd.cpp base64.cpp)
+add_library(bench_clusters STATIC measure.cpp keys.cpp report.cpp nodes.cpp ours.cpp etcd.cpp)
 target_include_directories(bench_clusters PUBLIC .)
 target_compile_options(bench_clusters PRIVATE ${LAB_WARNINGS})
-target_link_libraries(bench_clusters PUBLIC bench_rig)
+target_link_libraries(bench_clusters PUBLIC bench_rig PRIVATE wire)
 
 # ./lab bench installs both libraries.
 find_library(NGHTTP2 nghttp2)
@@ -17,7 +17,7 @@ lab_program(bench_consensus SOURCES bench_consensus.cpp LINKS bench_clusters)
 target_compile_definitions(bench_consensus PRIVATE NODE="$<TARGET_FILE:raft_node>")
 add_dependencies(bench_consensus raft_node)
 
-lab_test(bench_consensus_test SOURCES measure_test.cpp measure.cpp keys.cpp base64.cpp LINKS bench_rig)
+lab_test(bench_consensus_test SOURCES measure_test.cpp measure.cpp keys.cpp LINKS bench_rig)
 
 lab_try_benchmark(bench_consensus --nodes 3 --clients 1,4 --operations 60 --rounds 1
   --folder ${CMAKE_CURRENT_BINARY_DIR})

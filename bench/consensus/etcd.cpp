@@ -2,7 +2,8 @@
 // there unless asked for otherwise.
 #include "etcd.hpp"
 
-#include "base64.hpp"
+#include "rig/wrong.hpp"
+#include "wire/base64.hpp"
 
 namespace bench {
 
@@ -22,9 +23,9 @@ class EtcdClient : public Client {
 
   void send_put(const std::string& key, std::string_view value) override {
     body_ = R"({"key":")";
-    append_base64(key, body_);
+    wire::append_base64(body_, key);
     body_ += R"(","value":")";
-    append_base64(value, body_);
+    wire::append_base64(body_, value);
     body_ += R"("})";
     connection_.send("POST", "/v3/kv/put", body_);
   }
@@ -33,7 +34,7 @@ class EtcdClient : public Client {
 
   void send_get(const std::string& key) override {
     body_ = R"({"key":")";
-    append_base64(key, body_);
+    wire::append_base64(body_, key);
     body_ += R"("})";
     connection_.send("POST", "/v3/kv/range", body_);
   }
@@ -44,7 +45,9 @@ class EtcdClient : public Client {
     if (outcome != Outcome::done) return outcome;
     const std::string_view found = member(answer.body, R"("value":")");
     if (found.empty()) return Outcome::no_such_key;
-    read_base64(found, value);
+    auto bytes = wire::decode_base64(found);
+    if (!bytes) throw Wrong("not base64: " + std::string(found));
+    value = std::move(*bytes);
     return outcome;
   }
 

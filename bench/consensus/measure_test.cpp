@@ -8,8 +8,6 @@
 #include <map>
 #include <optional>
 
-#include "base64.hpp"
-
 namespace bench {
 namespace {
 
@@ -172,30 +170,6 @@ TEST_F(BenchConsensusMeasure, BlamesNobodyForAPutOfUnknownOutcomeThatIsDoneLate)
   store_.without_leader = 1;
   store_.carries_out_late = true;
   EXPECT_EQ(problem(Kind::put), "");
-}
-
-TEST(BenchConsensusBase64, IsThatOfTheStandard) {
-  // RFC 4648, section 10.
-  const std::vector<std::pair<std::string, std::string>> samples = {{"", ""},
-                                                                    {"f", "Zg=="},
-                                                                    {"fo", "Zm8="},
-                                                                    {"foo", "Zm9v"},
-                                                                    {"foob", "Zm9vYg=="},
-                                                                    {"fooba", "Zm9vYmE="},
-                                                                    {"foobar", "Zm9vYmFy"}};
-  for (const auto& [bytes, text] : samples) {
-    std::string written;
-    append_base64(bytes, written);
-    EXPECT_EQ(written, text);
-    std::string read;
-    read_base64(text, read);
-    EXPECT_EQ(read, bytes);
-  }
-}
-
-TEST(BenchConsensusBase64, RefusesWhatIsNone) {
-  std::string read;
-  EXPECT_THROW(read_base64("Zm9*", read), Wrong);
 }
 
 }  // namespace

@@ -4,12 +4,10 @@
 #include <fcntl.h>
 #include <netinet/in.h>
 #include <signal.h>
-#include <sys/prctl.h>
 #include <sys/socket.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include <algorithm>
 #include <chrono>
 #include <ctime>
 #include <fstream>
@@ -19,6 +17,8 @@
 #include <thread>
 #include <utility>
 
+#include "lab/fd.hpp"
+#include "lab/process.hpp"
 #include "rig/stream.hpp"
 #include "rig/wrong.hpp"
 
@@ -29,50 +29,17 @@ namespace {
 std::mutex running_mutex;
 std::set<pid_t> running;
 
-std::vector<char*> pointers(std::vector<std::string>& words) {
-  std::vector<char*> result;
-  for (std::string& word : words) result.push_back(word.data());
-  result.push_back(nullptr);
-  return result;
-}
-
-/// `variables`, and of our own environment what they do not name.
-std::vector<std::string> environment_with(const std::vector<std::string>& variables) {
-  std::vector<std::string> result = variables;
-  for (char** line = environ; *line != nullptr; ++line) {
-    const std::string ours = *line;
-    const std::string name = ours.substr(0, ours.find('=') + 1);
-    const bool named = std::ranges::any_of(
-        variables, [&](const std::string& variable) { return variable.starts_with(name); });
-    if (!named) result.push_back(ours);
-  }
-  return result;
-}
-
-/// The process, which leads a group of its own: Ctrl-C is for the bench.
+/// The process, which leads a session of its own: Ctrl-C is for the bench.
 pid_t start(const std::string& folder, const std::string& log_file,
-            std::vector<std::string> command, std::vector<std::string> environment) {
-  const std::vector<char*> arguments = pointers(command);
-  const std::vector<char*> variables = pointers(environment);
+            std::vector<std::string> command, const std::vector<std::string>& variables) {
+  command.insert(command.begin(), variables.begin(), variables.end());
+  if (!variables.empty()) command.insert(command.begin(), "env");
+  const lab::Fd log(::open(log_file.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0644));
   const std::lock_guard lock(running_mutex);
-  const pid_t pid = ::fork();
-  if (pid < 0) throw Wrong("cannot start " + command[0]);
-  if (pid > 0) {
-    running.insert(pid);
-    return pid;
-  }
-  ::setpgid(0, 0);
-  ::prctl(PR_SET_PDEATHSIG, SIGKILL);
-  sigset_t none;
-  ::sigemptyset(&none);
-  ::sigprocmask(SIG_SETMASK, &none, nullptr);
-  const int input = ::open("/dev/null", O_RDONLY);
-  const int log = ::open(log_file.c_str(), O_WRONLY | O_CREAT | O_APPEND, 0644);
-  ::dup2(input, STDIN_FILENO);
-  ::dup2(log, STDOUT_FILENO);
-  ::dup2(log, STDERR_FILENO);
-  if (::chdir(folder.c_str()) == 0) ::execve(arguments[0], arguments.data(), variables.data());
-  ::_exit(127);
+  const auto pid = lab::spawn({.command = command, .directory = folder, .output = log.get()});
+  if (!pid) throw Wrong(pid.error());
+  running.insert(*pid);
+  return *pid;
 }
 
 /// Holds a free port for as long as it lives.
@@ -117,7 +84,7 @@ Server::Server(const std::string& name, const std::string& folder, std::vector<s
                const std::vector<std::string>& variables)
     : name_(name),
       log_(folder + "/" + name + ".log"),
-      pid_(start(folder, log_, std::move(command), environment_with(variables))) {}
+      pid_(start(folder, log_, std::move(command), variables)) {}
 
 Server::~Server() {
   {

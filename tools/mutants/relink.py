@@ -3,6 +3,7 @@
 import re
 import shlex
 import subprocess
+import tempfile
 from pathlib import Path
 
 from mutate import Mutant, mutate
@@ -45,15 +46,27 @@ def rejected_mutants(work: Path, output: str) -> set[int]:
     return numbers
 
 
+def read_build(build: Path, target: str, candidates: list[Path]) -> tuple[list[Path], list[list[str]], list[str]]:
+    """Those `candidates` that `target` links, the commands that compile them, and the command that links it."""
+    *steps, last = run(["ninja", "-t", "commands", target], build).splitlines()
+    link = next(words for words in map(shlex.split, last.split(" && ")) if "-o" in words)
+    units = [words for words in map(shlex.split, steps) if "-c" in words and set(sources_of(words)) & set(candidates)]
+    return sorted({file for unit in units for file in sources_of(unit) if file in candidates}), units, link
+
+
+def list_mutants(build: Path, target: str, candidates: list[Path]) -> list[Mutant]:
+    """Without building, so some of these may not compile."""
+    files, _, _ = read_build(build, target, candidates)
+    with tempfile.TemporaryDirectory() as work:
+        return mutate(files, Path(work), set())
+
+
 def build_mutants(build: Path, target: str, candidates: list[Path], program: Path) -> list[Mutant]:
     """Writes `program`, with mutants in those `candidates` that `target` links. Returns the mutants that compile."""
     work = program.parent
     work.mkdir(parents=True, exist_ok=True)
     run(["cmake", "--build", ".", "--target", target], build)
-    *steps, last = run(["ninja", "-t", "commands", target], build).splitlines()
-    link = next(words for words in map(shlex.split, last.split(" && ")) if "-o" in words)
-    units = [words for words in map(shlex.split, steps) if "-c" in words and set(sources_of(words)) & set(candidates)]
-    files = sorted({file for unit in units for file in sources_of(unit) if file in candidates})
+    files, units, link = read_build(build, target, candidates)
 
     def compile_unit(number: int, unit: list[str]) -> str:
         source, output = work / f"unit{number}.cxx", work / f"unit{number}.o"

@@ -52,6 +52,9 @@ class Command(unittest.TestCase):
     def test_reports_a_survivor_in_the_linked_files_of_the_core(self):
         self.expect(1, ">= for >: if (number > 9) return 9;\n          NOT EXPLAINED\n4 mutants, 3 died", "toy")
 
+    def test_lists_the_mutants_of_a_core_that_it_would_not_test(self):
+        self.expect(0, "clamp.cpp:3: >= for >: if (number > 8) return 8;", "toy", "--stage", "wrong", "--list")
+
     def test_mutates_a_stage(self):
         self.expect(0, "4 mutants, 4 died", "toy", "--stage", "first")
 

@@ -46,7 +46,7 @@ class OnDebian:
         for system in SYSTEMS:
             self.assertIn("0 broken promises", box.run(f"./lab sim {system['name']} --seeds 0..1"))
         self.assertIn("0 broken promises", box.run("./lab sim consensus --stage 3-disk --seeds 0..0"))
-        self.assertIn(": good: ", box.run("./lab torture store --rounds 1 --seed 1"))
+        self.assertIn(": passed: ", box.run("./lab torture store --rounds 1 --seed 1"))
 
     def test_it_describes_itself_and_what_it_cannot_do(self):
         box = self.bare()

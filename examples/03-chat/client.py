@@ -269,8 +269,8 @@ class Room:
             told["anew"] = self.log not in (None, told["log"]) or told["last"] < self.last
             self.log, self.last, self.newest = told["log"], told["first"] - 1, told["last"]
             self.is_there, self.waiting_since = True, None
-            if told["anew"]:
-                first.pop("seen", None)  # it counted in the old history
+            if told["anew"] and "seen" in first:
+                first["seen"] = min(first["seen"], told["last"])  # a restored backup may contain it
             self.say_first()
         elif told["type"] == "message":
             if told["number"] <= self.last:

@@ -13,8 +13,8 @@ using AnyChat = core::Any<Protocol>;
 
 struct Definition : sys::Defaults<Protocol> {
   static const std::uint32_t promises;
-  /// Checks the first `checked` promises of proof/promises.hpp. There is one server beside the
-  /// broker, unless --set servers=N says otherwise.
+  /// Checks the first `checked` promises of proof/promises.hpp. A core that uses the broker
+  /// gets one to three servers and any other core gets one, unless --set servers=N is given.
   static sim::Program simulator(std::uint32_t checked, std::string flags);
 
   /// A chat node may use every kind of output.

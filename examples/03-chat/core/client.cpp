@@ -41,6 +41,10 @@ void Client::on_work(const ClientProtocol::Work& work, ClientReady& ready) {
             if (says_.size() < config_.max_waiting) return says_.push_back(say);
             ready.outcomes.push_back({Refused{say.room, say.id, Refusal::too_busy}, say.text});
           },
+          [&](const Read& read) {
+            if (read_) return ready.outcomes.push_back({refuse(read, Refusal::too_busy), {}});
+            read_ = read;
+          },
       },
       work);
 }
@@ -63,6 +67,7 @@ std::optional<Command> Client::next_command() const {
     }
     if (!is_needed && visit.is_there) return Leave{room};
   }
+  if (read_) return *read_;
   return says_.empty() ? std::nullopt : std::optional<Command>(says_.front());
 }
 
@@ -89,17 +94,24 @@ void Client::on_result(const core::Now& now, const Result& result, ClientReady& 
                  [&](const Left& left) { visits_[left.room].is_there = false; },
                  [&](const Said& said) { finish_saying(said, ready); },
                  [&](const Unknown& unknown) { finish_saying(unknown, ready); },
-                 [](const auto&) {},  // it reads no pages
+                 [&](const Page& page) {
+                   read_.reset();
+                   ready.outcomes.push_back({page, {}});
+                 },
+                 [](const Refused&) {},
              },
              result);
 }
 
-/// In another log, or a shorter one, its number means nothing, and what it still has to say is new.
+/// After a reset, numbers start over. But a restored backup may contain a message that was already
+/// sent, so its `seen` must not grow: that would hide a duplicate once the room drops the original.
 void Client::on_joined(const Joined& joined, ClientReady& ready) {
   Visit& visit = visits_[joined.room];
   const bool is_anew = visit.log != joined.log || joined.last < visit.last;
   for (Say& say : says_) {
-    if (is_anew && say.room == joined.room) say.seen = joined.last;
+    if (!is_anew || say.room != joined.room) continue;
+    const bool was_sent = is_first_sent_ && &say == &says_.front();
+    say.seen = was_sent ? std::min(say.seen, joined.last) : joined.last;
   }
   visit.is_there = true;
   visit.log = joined.log;
@@ -114,6 +126,7 @@ void Client::on_refused(const core::Now& now, const Refused& refused, ClientRead
   if (!is_hopeless) return attempts_.failed(now, ready.reconnect);
   attempts_.succeeded();
   if (!refused.id.empty()) return finish_saying(refused, ready);
+  if (read_ && read_->room == refused.room) read_.reset();
   visits_.erase(refused.room);
   if (!says_.empty() && says_.front().room == refused.room) is_first_sent_ = false;
   for (const Say& say : says_) {
@@ -150,6 +163,7 @@ std::uint64_t Client::digest() const {
     digest.add(std::uint64_t{visit.log.value_or(0)}).add(visit.last);
   }
   for (const Say& say : says_) digest.add(say.room).add(say.id).add(say.seen).add(say.text);
+  if (read_) digest.add(read_->room).add(read_->before.value_or(0));
   return digest.value();
 }
 

@@ -53,7 +53,7 @@ struct Speak {
 };
 
 /// What it tells its program: each message of a room once, one after the other.
-using Told = std::variant<Joined, Message, Presence, Said, Refused, Unknown>;
+using Told = std::variant<Joined, Message, Presence, Said, Refused, Unknown, Page>;
 
 struct Heard {
   Told told;
@@ -67,7 +67,7 @@ struct ClientProtocol {
   using Command = chat::Command;
   using Result = chat::Result;
   using Event = chat::Event;
-  using Work = std::variant<Enter, Exit, Speak>;
+  using Work = std::variant<Enter, Exit, Speak, Read>;
   using Outcome = Heard;
 };
 
@@ -115,6 +115,7 @@ class Client {
   core::Attempts attempts_;
   std::map<std::string, Visit> visits_;
   std::deque<Say> says_;        // the first is being said
+  std::optional<Read> read_;    // one at a time
   bool is_first_sent_ = false;  // from then on its `seen` is fixed
 };
 

@@ -32,7 +32,7 @@ class History {
   const Message& at(Number number) const { return messages_[number - first()]; }
 
   void add(Message message) {
-    core::require(message.number == last_ + 1, "messages come one after the other");
+    core::require(message.number == last_ + 1, "message numbers are consecutive");
     last_ = message.number;
     bytes_ += size_of(message);
     messages_.push_back(std::move(message));

@@ -155,10 +155,9 @@ void Sessions::on_closed(core::SessionId session) {
 /// It gets nothing more until it has taken what is on its way. So it costs no memory, and nobody
 /// waits for it.
 void Sessions::on_backlog(const core::Backlog& backlog, Ready& ready) {
-  const auto found = sessions_.find(backlog.session);
-  if (found == sessions_.end()) return;
-  found->second.is_slow = backlog.full;
-  for (const std::string& room : found->second.rooms) {
+  Session& session = sessions_[backlog.session];  // pages can fill it before its first join
+  session.is_slow = backlog.full;
+  for (const std::string& room : session.rooms) {
     Copy& copy = copies_.at(room);
     copy.readers.at(backlog.session).is_slow = backlog.full;
     serve(copy, ready, backlog.session);

@@ -1,9 +1,12 @@
 # What people do in the simulator, and what must hold for them, whichever core the nodes have.
-lab_library(chat_proof SOURCES work.cpp promises.cpp LINKS chat_core sim)
-lab_program(chat_sim SOURCES chat_sim_main.cpp LINKS chat_proof)
+lab_library(chat_proof
+  SOURCES work.cpp promises.cpp rule.cpp rules.cpp rules_responses.cpp storage.cpp
+  LINKS chat_core sim)
+lab_library(chat_scripts SOURCES narrator.cpp scripted_chat.cpp scripts.cpp LINKS chat_any chat_proof)
 
 # Any core of the chat, judged by its promises alone: built once for all of them.
-lab_library(chat_any_sim SOURCES simulator.cpp LINKS chat_any chat_proof)
+lab_library(chat_any_sim SOURCES simulator.cpp LINKS chat_scripts)
+lab_program(chat_sim SOURCES chat_sim_main.cpp LINKS chat_any_sim)
 
 if(LAB_SIM_ONLY)
   return()
@@ -16,6 +19,10 @@ lab_torture(chat NODE chat_node SOURCES torture.cpp LINKS chat_proof wire_json)
 lab_test(chat_messages_test SOURCES messages_test.cpp sessions_test.cpp rooms_test.cpp client_test.cpp
   LINKS chat_core wire_json)
 lab_test(chat_http_test SOURCES http_test.cpp LINKS chat_http)
+lab_test(chat_rules_test SLOW SOURCES rules_test.cpp LINKS chat_any_sim)
+if(TARGET chat_rules_test)
+  target_compile_definitions(chat_rules_test PRIVATE LAB_ROOT="${PROJECT_SOURCE_DIR}")
+endif()
 
 # chat_stage(STAGE SERVERS FOUND): what the simulator finds in a stage, as stages/README.md tells it.
 function(chat_stage stage servers found)

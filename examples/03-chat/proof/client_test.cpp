@@ -16,7 +16,8 @@ class ChatClient : public testing::Test {
 
   ClientReady step(const ClientInput& input) {
     ClientReady ready;
-    client_.step({}, input, ready);
+    now_.mono += std::chrono::seconds(1);  // longer than a first backoff
+    client_.step(now_, input, ready);
     if (!ready.calls.empty()) request_ = ready.calls.back().request;
     return ready;
   }
@@ -30,6 +31,7 @@ class ChatClient : public testing::Test {
 
  private:
   Client client_{{.name = "Ann"}, 1};
+  core::Now now_;
   core::RequestId request_;
 };
 
@@ -38,6 +40,26 @@ TEST_F(ChatClient, SetsSeenWhenAMessageIsFirstSent) {
   EXPECT_EQ(one.seen, 40U);
   step(core::Pushed<ClientProtocol>{Message{"alps", 41, one.id, "Ann", "one", 0}});
   EXPECT_EQ(sent_after(Said{"alps", one.id, 41}).seen, 41U);
+}
+
+TEST_F(ChatClient, NeverRaisesSeenAfterAReset) {
+  EXPECT_EQ(sent_after(Joined{"alps", 7, 41, 40}).seen, 40U);
+  const auto seen_after_rejoining = [&](const Joined& joined) {
+    respond(Refused{"alps", {}, Refusal::no_broker});
+    step(core::Disconnected{});
+    step(core::Connected{});
+    return sent_after(joined).seen;
+  };
+  EXPECT_EQ(seen_after_rejoining({"alps", 8, 61, 60}), 40U);
+  EXPECT_EQ(seen_after_rejoining({"alps", 9, 1, 5}), 5U);
+}
+
+TEST_F(ChatClient, ReadsOnePageAtATime) {
+  step(core::Submit<ClientProtocol>{Read{"alps", 9}});
+  const ClientReady second = step(core::Submit<ClientProtocol>{Read{"alps", 5}});
+  EXPECT_EQ(second.outcomes.at(0).told, Told(Refused{"alps", {}, Refusal::too_busy}));
+  EXPECT_EQ(respond(Joined{"alps", 7, 1, 0}).calls.at(0).command, Command(Read{"alps", 9}));
+  EXPECT_EQ(respond(Page{}).outcomes.at(0).told, Told(Page{}));
 }
 
 TEST_F(ChatClient, DoesNotRetryAPermanentRejection) {

@@ -9,15 +9,23 @@ namespace chat {
 
 namespace {
 
-std::string text_of(const std::string& room, Number number) {
-  return "message " + std::to_string(number) + " of " + room;
+std::string client_label(sim::ClientId client) {
+  return name_of(client) + " (client " + std::to_string(client.value) + ")";
 }
 
 }  // namespace
 
-Promises::Promises(const Options& options) : kept_messages_(options.kept_messages) {}
+Promises::Promises(const Options& options)
+    : has_resets_(has_resets(options)),
+      enforces_limits_(options.enforces_limits != 0),
+      max_named_(options.max_named),
+      rules_(options) {}
 
-// ---- What people ask for ------------------------------------------------------------------------
+void Promises::report(const std::optional<Violation>& violation) {
+  if (violation) broken(guarantee_of(violation->rule), finding_of(*violation));
+}
+
+// ---- What clients are asked to do ---------------------------------------------------------------
 
 void Promises::on_submit(sim::ClientId client, const ClientProtocol::Work& work) {
   std::visit(core::Overloaded{
@@ -28,6 +36,7 @@ void Promises::on_submit(sim::ClientId client, const ClientProtocol::Work& work)
                    spoken_.insert({name_of(client), speak.text});
                    if (is_fresh(speak.text)) fresh_.insert({client, speak.text});
                  },
+                 [](const Read&) {},
              },
              work);
 }
@@ -37,41 +46,38 @@ void Promises::on_client_crash(sim::ClientId client) {
   std::erase_if(fresh_, [&](const auto& one) { return one.first == client; });
 }
 
-// ---- What they are told -------------------------------------------------------------------------
+// ---- What they tell their programs --------------------------------------------------------------
 
 void Promises::on_outcome(sim::ClientId client, const Heard& heard) {
   std::visit(
       core::Overloaded{
           [&](const Joined& joined) { on_joined(client, joined); },
           [&](const Message& message) { on_message(client, message); },
-          [&](const Presence& presence) { views_[client][presence.room].people = presence.people; },
+          [&](const Presence& presence) { views_[client][presence.room].presence = presence; },
           [&](const Said& said) {
-            see(said.room, said.number, said.id, heard.text);
+            if (!has_resets_) see(said.room, 0, said.number, said.id);
             fresh_.erase({client, heard.text});
           },
-          [](const auto&) {},  // it may ask for that once more
+          [&](const Page&) { ++pages_; }, [](const auto&) {},  // the program may try again
       },
       heard.told);
 }
 
 void Promises::on_joined(sim::ClientId client, const Joined& joined) {
   View& view = views_[client][joined.room];
-  const std::string who = name_of(client);
+  const auto wrong = [&](const std::string& what) {
+    if (!has_resets_) report(Violation{Rule::resume, client_label(client) + what});
+  };
   if (view.log && view.log != joined.log) {
-    broken(Guarantee::nothing_missed, who + " is told that " + joined.room + " has begun anew");
-  }
-  if (view.log && joined.first > view.last + 1) {
+    ++resets_;
+    wrong(" was told that " + joined.room + " was reset");
+  } else if (view.log && joined.first <= view.last) {
+    wrong(" was told to receive " + label(joined.room, joined.first) + " again");
+  } else if (view.log && joined.first > view.last + 1) {
     ++gone_;
-    const bool is_kept = joined.first + kept_messages_ > written_[joined.room] + 1;
-    if (is_kept) {
-      broken(
-          Guarantee::nothing_missed,
-          who + " is told that " + text_of(joined.room, joined.first - 1) + " is gone too early");
+    if (!rules_.storage().may_have_dropped(joined.room, joined.first - 1)) {
+      wrong(" was told to skip " + label(joined.room, joined.first - 1));
     }
-  }
-  if (view.log && joined.first <= view.last) {
-    broken(Guarantee::nothing_missed,
-           who + " gets " + text_of(joined.room, joined.first) + " a second time");
   }
   if (view.log && view.last > 0) ++came_back_;
   view.log = joined.log;
@@ -79,133 +85,122 @@ void Promises::on_joined(sim::ClientId client, const Joined& joined) {
 }
 
 void Promises::on_message(sim::ClientId client, const Message& message) {
-  Number& last = views_[client][message.room].last;
-  const std::string who = name_of(client);
-  if (message.number != last + 1) {
-    broken(Guarantee::nothing_missed, who + " gets " + text_of(message.room, message.number) +
-                                          " after " + std::to_string(last));
+  View& view = views_[client][message.room];
+  if (message.number != view.last + 1) {
+    report(Violation{Rule::gapless, client_label(client) + " received " +
+                                        label(message.room, message.number) + " after " +
+                                        std::to_string(view.last)});
   }
-  last = message.number;
+  view.last = message.number;
   if (!spoken_.contains({message.from, message.text})) {
-    broken(Guarantee::said_once,
-           text_of(message.room, message.number) + " is not what " + message.from + " said");
+    report(Violation{Rule::integrity, label(message.room, message.number) + " is not what " +
+                                          message.from + " posted"});
   }
-  see(message.room, message.number, message.id, message.text);
+  see(message.room, has_resets_ ? view.log.value_or(0) : 0, message.number, message.id);
 }
 
-void Promises::see(const std::string& room, Number number, const std::string& id,
-                   const std::string& text) {
+void Promises::see(const std::string& room, Log log, Number number, const std::string& id) {
   last_[room] = std::max(last_[room], number);
-  const auto [message, is_new] = messages_.try_emplace({room, number}, Known{id, text});
-  if (!is_new && (message->second.id != id || message->second.text != text)) {
-    broken(Guarantee::same_for_all, text_of(room, number) + " is not the same for everybody");
-  }
-  const auto [known, is_first] = numbers_.try_emplace({room, id}, number);
-  if (known->second != number) {
-    broken(Guarantee::said_once,
-           text_of(room, known->second) + " is there again, as number " + std::to_string(number));
-  }
+  report(ledger_.add(room, log, number, id));
 }
 
 // ---- What nodes do ------------------------------------------------------------------------------
 
 void Promises::on_step(core::NodeId node, const core::Input<Protocol>& input,
                        const core::Ready<Protocol>& ready) {
-  if (std::holds_alternative<core::Start<Protocol>>(input)) pushes_[node] = 0;
-  if (const auto* backlog = std::get_if<core::Backlog>(&input)) {
-    if (backlog->full) {
-      ++paused_;
-      slow_.insert(backlog->session);
-    } else {
-      slow_.erase(backlog->session);
-    }
-  }
-  for (std::size_t& next = pushes_[node]; next < ready.pushes.size(); ++next) {
-    const auto is_slow = [&](core::SessionId session) { return slow_.contains(session); };
-    if (std::ranges::any_of(ready.pushes[next].sessions, is_slow)) {
-      broken(Guarantee::slow_ones_wait, "node " + std::to_string(node.value) +
-                                            " goes on sending to a client that does not read");
-    }
+  const auto* backlog = std::get_if<core::Backlog>(&input);
+  if (backlog != nullptr && backlog->full) ++paused_;
+  rules_.on_step(node, input, ready);
+  for (const Violation& violation : rules_.take_violations()) report(violation);
+}
+
+void Promises::on_ready(core::NodeId, const core::Ready<Protocol>& ready) {
+  rules_.end_turn();
+  for (const core::Write<Protocol>& write : ready.writes) {
+    if (write.kind == core::WriteKind::commit) ++snapshots_;
   }
 }
 
-void Promises::on_ready(core::NodeId node, const core::Ready<Protocol>& ready) {
-  pushes_[node] = 0;
-  for (const core::Write<Protocol>& write : ready.writes) {
-    if (write.kind == core::WriteKind::commit) ++snapshots_;
-    for (const Record& record : write.records) {
-      const Message* message = std::get_if<Message>(&record);
-      if (message == nullptr) continue;
-      written_[message->room] = std::max(written_[message->room], message->number);
-    }
-  }
+void Promises::check_settled() {
+  rules_.check_settled();
+  for (const Violation& violation : rules_.take_violations()) report(violation);
 }
 
 // ---- The end ------------------------------------------------------------------------------------
 
-Promises::Wrong Promises::unheard() const {
+std::optional<Violation> Promises::undelivered() const {
   if (!fresh_.empty()) {
-    return name_of(fresh_.begin()->first) + " is not told whether its message is in the room";
+    return Violation{Rule::eventual_delivery, client_label(fresh_.begin()->first) +
+                                                  " got no acknowledgment for its last message"};
   }
   for (const auto& [client, rooms] : views_) {
     for (const auto& [room, view] : rooms) {
-      const auto last = last_.find(room);
-      if (!view.is_wanted || last == last_.end() || view.last >= last->second) continue;
-      return name_of(client) + " has not heard " + text_of(room, last->second);
+      if (!view.is_wanted) continue;
+      auto [log, last] = rules_.storage().at_broker(room);
+      if (has_resets_ && view.log != log) {
+        return Violation{Rule::eventual_delivery,
+                         client_label(client) + " was not told that " + room + " was reset"};
+      }
+      if (!has_resets_) last = last_.contains(room) ? last_.at(room) : 0;
+      if (view.last >= last) continue;
+      return Violation{Rule::eventual_delivery,
+                       client_label(client) + " never received " + label(room, view.last + 1)};
     }
   }
   return {};
 }
 
-Promises::Wrong Promises::wrong_people() const {
-  std::map<std::string, std::set<std::string>> people;
+std::optional<Violation> Promises::wrong_presence() const {
+  std::map<std::string, std::set<std::string>> names;
   for (const auto& [client, rooms] : views_) {
     for (const auto& [room, view] : rooms) {
-      if (view.is_wanted) people[room].insert(name_of(client));
+      if (view.is_wanted) names[room].insert(name_of(client));
     }
   }
   for (const auto& [client, rooms] : views_) {
     for (const auto& [room, view] : rooms) {
-      if (!view.is_wanted || std::ranges::equal(view.people, people[room])) continue;
-      return name_of(client) + " sees " + std::to_string(view.people.size()) + " people in " +
-             room + ", where " + std::to_string(people[room].size()) + " are";
+      const Presence expected = presence_among(room, names[room], max_named_);
+      if (!view.is_wanted || view.presence == expected) continue;
+      return Violation{Rule::presence, client_label(client) + " sees " + label(view.presence) +
+                                           " in " + room + " instead of " + label(expected)};
     }
   }
   return {};
 }
 
 std::optional<std::string> Promises::unserved() const {
-  Wrong wrong;
-  if (is_judged(Guarantee::heard_by_all)) wrong = unheard();
-  if (!wrong && is_judged(Guarantee::who_is_there)) wrong = wrong_people();
-  return wrong;
+  std::optional<Violation> wrong;
+  if (is_judged(Guarantee::heard_by_all)) wrong = undelivered();
+  if (!wrong && is_judged(Guarantee::who_is_there)) wrong = wrong_presence();
+  return wrong ? std::optional(wrong->what) : std::nullopt;
 }
 
 void Promises::on_overdue() {
-  broken(Guarantee::heard_by_all, unheard());
-  broken(Guarantee::who_is_there, wrong_people());
+  report(undelivered());
+  report(wrong_presence());
 }
 
 std::vector<sim::Tally> Promises::tallies() const {
-  return {{"reader-paused", paused_},
-          {"came-back", came_back_},
-          {"messages-gone", gone_},
-          {"snapshot-saved", snapshots_}};
+  std::vector<sim::Tally> all{
+      {"reader-paused", paused_}, {"came-back", came_back_}, {"page-read", pages_}};
+  if (enforces_limits_) {
+    all.insert(all.end(),
+               {{"messages-gone", gone_}, {"snapshot-saved", snapshots_}, {"room-reset", resets_}});
+  }
+  return all;
 }
 
 void Promises::add_to(core::Digest& digest) const {
+  rules_.add_to(digest);
+  ledger_.add_to(digest);
   for (const auto& [client, rooms] : views_) {
     digest.add(client);
     for (const auto& [room, view] : rooms) {
       digest.add(room).add(std::uint64_t{view.is_wanted}).add(view.last);
-      for (const std::string& name : view.people) digest.add(name);
+      for (const std::string& name : view.presence.people) digest.add(name);
     }
   }
-  for (const auto& [place, known] : messages_) {
-    digest.add(place.first).add(place.second).add(known.id);
-  }
   for (const auto& [client, text] : fresh_) digest.add(client).add(text);
-  for (const core::SessionId session : slow_) digest.add(session);
 }
 
 }  // namespace chat

@@ -1,5 +1,5 @@
-// What the chat promises to those who talk in it, judged from outside: by what they said, and what
-// they were told. So any core can be judged by it.
+// The chat's promises, checked from outside so that they apply to any core. This class checks what
+// each client's program is told, end to end. Rules checks what the nodes send.
 #pragma once
 
 #include <array>
@@ -14,31 +14,23 @@
 
 #include "client.hpp"
 #include "core/digest.hpp"
+#include "ledger.hpp"
+#include "rules.hpp"
 #include "sim/promises.hpp"
 
 namespace chat {
 
-enum class Guarantee : std::uint8_t {
-  said_once,
-  same_for_all,
-  nothing_missed,
-  slow_ones_wait,
-  heard_by_all,
-  who_is_there,
-};
-
 inline constexpr std::array<sim::Promise, 6> all_promises = {{
     {"said-once",
-     "What somebody said is in the room once, as it was said, and what was confirmed stays there."},
-    {"same-for-all", "A number stands for the same message for everybody in the room."},
+     "A message is stored once and unchanged, and an acknowledged message is not lost."},
+    {"same-for-all", "A number means the same message for everyone in the room."},
     {"nothing-missed",
-     "Everybody gets a room's messages one after the other, without a gap, across any cut; what "
-     "the "
-     "room keeps no more is said to be gone."},
-    {"slow-ones-wait", "Who reads slowly gets no more until it has read, and delays nobody."},
-    {"heard-by-all", "Soon after faults have ended everybody has heard everything."},
-    {"who-is-there",
-     "Soon after faults have ended the list of people is right, in every room, on every server."},
+     "Every client gets a room's messages in order and without gaps, across reconnects, and is "
+     "told if the room has dropped any."},
+    {"slow-ones-wait",
+     "A slow client delays no one else. The server pauses sending to it, then resumes."},
+    {"heard-by-all", "Soon after faults end, every client has every message."},
+    {"who-is-there", "Soon after faults end, every user list is correct."},
 }};
 
 struct Options;
@@ -59,44 +51,42 @@ class Promises final : public sim::Promises<Protocol, ClientProtocol, Guarantee,
   std::vector<sim::Tally> tallies() const override;
   void add_to(core::Digest& digest) const override;
 
- private:
-  /// A sentence about what is wrong; empty when nothing is.
-  using Wrong = std::optional<std::string>;
+  // For scripted scenarios. Rules explains the first two.
+  void on_crash(core::NodeId node) { rules_.on_crash(node); }
+  void check_settled();
+  void report(const std::optional<Violation>& violation);
 
+ private:
   /// A room as one client sees it.
   struct View {
     bool is_wanted = false;
     std::optional<Log> log;
     Number last = 0;
-    std::vector<std::string> people;
-  };
-
-  struct Known {
-    std::string id;
-    std::string text;
+    Presence presence;
   };
 
   void on_joined(sim::ClientId client, const Joined& joined);
   void on_message(sim::ClientId client, const Message& message);
-  void see(const std::string& room, Number number, const std::string& id, const std::string& text);
-  Wrong unheard() const;
-  Wrong wrong_people() const;
+  void see(const std::string& room, Log log, Number number, const std::string& id);
+  std::optional<Violation> undelivered() const;
+  std::optional<Violation> wrong_presence() const;
 
-  std::uint64_t kept_messages_;
+  bool has_resets_;
+  bool enforces_limits_;
+  std::uint32_t max_named_;
+  Rules rules_;
+  Ledger ledger_;
   std::map<sim::ClientId, std::map<std::string, View>> views_;
-  std::map<std::pair<std::string, Number>, Known> messages_;       // that anybody was told of
-  std::map<std::pair<std::string, std::string>, Number> numbers_;  // of them, by room and id
-  std::set<std::pair<std::string, std::string>> spoken_;           // who asked to say what
-  std::map<std::string, Number> last_;                             // that anybody was told of
-  std::map<std::string, Number> written_;                          // the last, by the broker
-  std::set<std::pair<sim::ClientId, std::string>> fresh_;          // to be said
-  std::map<core::NodeId, std::size_t> pushes_;                     // seen of this turn
-  std::set<core::SessionId> slow_;
+  std::set<std::pair<std::string, std::string>> spoken_;   // senders and their texts
+  std::map<std::string, Number> last_;                     // that any client has received
+  std::set<std::pair<sim::ClientId, std::string>> fresh_;  // not acknowledged yet
 
   std::uint64_t paused_ = 0;
   std::uint64_t came_back_ = 0;
+  std::uint64_t pages_ = 0;
   std::uint64_t gone_ = 0;
   std::uint64_t snapshots_ = 0;
+  std::uint64_t resets_ = 0;
 };
 
 template <class C>

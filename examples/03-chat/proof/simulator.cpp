@@ -1,9 +1,16 @@
 // The simulator for any core, compiled once.
+#include "simulator.hpp"
+
+#include <memory>
 #include <utility>
 
 #include "client_wire.hpp"
+#include "narrator.hpp"
 #include "promises.hpp"
+#include "scripts.hpp"
+#include "sim/campaign.hpp"
 #include "system.hpp"
+#include "system/narrate.hpp"
 #include "system/simulator.hpp"
 #include "work.hpp"
 
@@ -15,20 +22,99 @@ struct AnySystem : Workload {
   using Core = AnyChat;
   using Checker = chat::Checker<AnyChat>;
 
+  static sim::FaultSet faults() {
+    return Workload::faults() | sim::FaultSet{sim::Fault::lost_disk};
+  }
+
   static Options draw_options(core::Prng& prng) {
     Options options = Workload::draw_options(prng);
-    options.servers = 1;
+    // A page of the longest messages could overflow a connection on every retry.
+    if (options.long_percent < 100) options.read_percent = draw(prng, 0, 15);
+    options.late_messages = prng.below(3) == 0 ? 1 : 0;
     return options;
   }
 };
+
+struct FullSystem : AnySystem {
+  static Options draw_options(core::Prng& prng) {
+    Options options = AnySystem::draw_options(prng);
+    options.enforces_limits = 1;
+    if (options.long_percent < 100 && prng.below(3) == 0) {
+      options.kept_bytes = draw(prng, 5'000, 40'000);
+      options.max_text_bytes = draw(prng, 2'000, 3'500);
+      options.max_says_a_second = draw(prng, 3, 20);
+      options.max_named = draw(prng, 1, 3);
+    }
+    const std::uint64_t operator_action = prng.below(10);
+    options.lost_disks = operator_action < 2 ? 1 : 0;
+    options.restored_disk = operator_action == 2 ? 1 : 0;
+    return options;
+  }
+};
+
+/// Whether a server sends anything to the broker when a client joins.
+bool contacts_broker() {
+  constexpr int max_timeouts = 3;
+  const Config config = Workload::config({}, core::NodeId{2});
+  AnyChat server(config, 0);
+  core::Now now;
+  Ready ready;
+  server.step(now, core::Start<Protocol>{{}, 1, core::DiskId{2}}, ready);
+  server.step(now, core::Request<Protocol>{{1}, {1}, Join{"darkroom", "Ann", {}, {}}}, ready);
+  for (int timeouts = 0; timeouts < max_timeouts && ready.messages.empty(); ++timeouts) {
+    const auto due = server.next_timeout();
+    if (!due) break;
+    now.mono = std::max(now.mono, *due);
+    server.step(now, core::Timeout{}, ready);
+  }
+  return !ready.messages.empty();
+}
+
+/// Asks once, in a child process: a core that crashes or hangs is reported by the first real run.
+std::function<bool()> broker_probe() {
+  return [known = std::make_shared<std::optional<bool>>()] {
+    constexpr std::uint32_t max_seconds = 2;
+    const auto probe = [](std::uint64_t) {
+      sim::RunResult result;
+      result.live = contacts_broker();
+      return result;
+    };
+    if (!*known) {
+      const auto quiet = [](std::uint64_t, std::uint64_t) {};
+      *known =
+          sim::run_seeds({0, 0}, 1, sim::Until::all_done, probe, quiet, max_seconds).at(0).live;
+    }
+    return known->value_or(false);
+  };
+}
+
+sim::Program random_simulator(std::uint32_t checked, std::string flags) {
+  Promises::judge(checked);
+  sim::Program program = sys::simulator<AnySystem>(all_promises, checked, std::move(flags));
+  program.narrate = sys::narrate<AnySystem, Narrator>;
+  return program;
+}
 
 }  // namespace
 
 const std::uint32_t Definition::promises = all_promises.size();
 
 sim::Program Definition::simulator(std::uint32_t checked, std::string flags) {
-  Promises::judge(checked);
-  return sys::simulator<AnySystem>(all_promises, checked, std::move(flags));
+  sim::Program program = random_simulator(checked, std::move(flags));
+  const std::function<bool()> uses_broker = broker_probe();
+  program.draw_plan = [uses_broker](std::uint64_t seed, sim::Settings settings) {
+    if (!uses_broker()) settings.insert(settings.begin(), {"servers", "1"});
+    return sim::draw_plan<AnySystem>(seed, settings);
+  };
+  return sim::with_scripts(program, basic_scripts(uses_broker));
+}
+
+sim::Program full_simulator() {
+  sim::Program program = random_simulator(Definition::promises, {});
+  program.draw_plan = [](std::uint64_t seed, const sim::Settings& settings) {
+    return sim::draw_plan<FullSystem>(seed, settings);
+  };
+  return sim::with_scripts(program, all_scripts());
 }
 
 }  // namespace chat

@@ -69,7 +69,7 @@ struct RealNodes : torture::Defaults<Workload> {
   using Api = WebSocketApi;
   using Loop = torture::WebSocketLoop;
 
-  bool any_core = false;  // then there is one server, as in the simulator
+  bool any_core = false;  // then there is one server, because the core may not use the broker
 
   static Api api(const torture::Surroundings&) { return {}; }
   static Loop loop(const net::ClientOptions& options, torture::PushDriver& driver) {

@@ -70,6 +70,11 @@ sim::Cluster Workload::cluster(const Options& options) {
   cluster.heal_all = true;
   cluster.short_cuts = options.short_cuts;
   cluster.power_cuts = options.power_cuts;
+  cluster.confirms_closes = true;
+  cluster.late_messages = options.late_messages != 0;
+  cluster.restored_disk = options.restored_disk != 0;
+  cluster.empty_disks_rejoin = true;
+  if (options.lost_disks == 0) cluster.without = sim::mistakes;
   return cluster;
 }
 
@@ -84,7 +89,13 @@ Config Workload::config(const Options& options, core::NodeId node) {
   config.ask_again_ms = options.ask_again_ms;
   config.kept_messages = options.kept_messages;
   config.shown_messages = options.shown_messages;
-  config.max_text_bytes = 50'000;  // so that a few fill a connection
+  config.kept_bytes = options.kept_bytes;
+  config.max_text_bytes = options.max_text_bytes;
+  config.max_says_a_second = options.max_says_a_second;
+  config.max_named = options.max_named;
+  config.max_joined = options.max_joined;
+  config.max_rooms = options.max_rooms;
+  if (options.restored_disk != 0) config.restored = true;
   config.max_waiting = options.max_waiting;
   config.piece_messages = options.piece_messages;
   config.piece_bytes = config.news_bytes = options.piece_bytes;
@@ -104,6 +115,10 @@ Client Workload::client(const Options& options, sim::ClientId id, std::uint64_t 
 /// No two texts are equal, so that one tells who said it, and where.
 Workload::Work Workload::draw_work(const Options& options, sim::ClientId, core::Prng& prng) {
   const std::string room = room_name(prng.below(options.rooms));
+  if (options.read_percent > 0 && prng.chance({options.read_percent, 100})) {
+    if (prng.below(3) == 0) return Read{room, {}};
+    return Read{room, draw(prng, 0, 100)};
+  }
   if (!prng.chance({options.speak_percent, 100})) {
     if (prng.below(3) == 0) return Exit{room};
     return Enter{room};

@@ -28,8 +28,21 @@ struct Options {
   std::uint32_t piece_messages = 10;
   std::uint32_t piece_bytes = 5'000;
   std::uint32_t snapshot_bytes = 5'000;
-  std::uint32_t short_cuts = 0;  // so many at most: see lib/sim
-  std::uint32_t power_cuts = 0;  // the same
+  std::uint32_t short_cuts = 0;     // so many at most: see lib/sim
+  std::uint32_t power_cuts = 0;     // the same
+  std::uint32_t read_percent = 0;   // of the work
+  std::uint32_t late_messages = 0;  // 1: see sim::Cluster
+
+  // Only the shipped core supports the rest.
+  std::uint32_t lost_disks = 0;       // 1: any node may lose its disk
+  std::uint32_t restored_disk = 0;    // 1: one is restored; the broker always runs with --restored
+  std::uint32_t enforces_limits = 0;  // 1: exceeding a limit must be rejected
+  std::uint32_t kept_bytes = Config{}.kept_bytes;
+  std::uint32_t max_text_bytes = 50'000;  // so that a few fill a connection
+  std::uint32_t max_says_a_second = Config{}.max_says_a_second;
+  std::uint32_t max_named = Config{}.max_named;
+  std::uint32_t max_joined = Config{}.max_joined;
+  std::uint32_t max_rooms = Config{}.max_rooms;
 };
 
 constexpr auto describe(wire::Type<Options>) {
@@ -48,7 +61,23 @@ constexpr auto describe(wire::Type<Options>) {
                            wire::field<13>("piece_bytes", &Options::piece_bytes),
                            wire::field<14>("snapshot_bytes", &Options::snapshot_bytes),
                            wire::field<15>("short_cuts", &Options::short_cuts),
-                           wire::field<16>("power_cuts", &Options::power_cuts));
+                           wire::field<16>("power_cuts", &Options::power_cuts),
+                           wire::field<17>("read_percent", &Options::read_percent),
+                           wire::field<18>("late_messages", &Options::late_messages),
+                           wire::field<19>("lost_disks", &Options::lost_disks),
+                           wire::field<20>("restored_disk", &Options::restored_disk),
+                           wire::field<21>("enforces_limits", &Options::enforces_limits),
+                           wire::field<22>("kept_bytes", &Options::kept_bytes),
+                           wire::field<23>("max_text_bytes", &Options::max_text_bytes),
+                           wire::field<24>("max_says_a_second", &Options::max_says_a_second),
+                           wire::field<25>("max_named", &Options::max_named),
+                           wire::field<26>("max_joined", &Options::max_joined),
+                           wire::field<27>("max_rooms", &Options::max_rooms));
+}
+
+/// Whether an operator may replace a room's history, which reuses its numbers in a new log.
+inline bool has_resets(const Options& options) {
+  return options.lost_disks != 0 || options.restored_disk != 0;
 }
 
 /// Of whoever sits at that client. Some have two.

@@ -1,0 +1,46 @@
+// Which message has which number, according to everything that clients were told.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <string>
+#include <utility>
+
+#include "core/digest.hpp"
+#include "messages.hpp"
+#include "rule.hpp"
+
+namespace chat {
+
+class Ledger {
+ public:
+  /// Numbers are comparable only within one log.
+  std::optional<Violation> add(const std::string& room, Log log, Number number,
+                               const std::string& id) {
+    Book& book = books_[{room, log}];
+    const Number first = book.numbers.try_emplace(id, number).first->second;
+    if (first != number) {
+      return Violation{Rule::deduplication, label(room, first) + " appears again as number " +
+                                                std::to_string(number) + ", with the same ID"};
+    }
+    if (book.ids.try_emplace(number, id).first->second == id) return {};
+    return Violation{Rule::total_order, "two different messages are both " + label(room, number)};
+  }
+
+  void add_to(core::Digest& digest) const {
+    for (const auto& [history, book] : books_) {
+      digest.add(history.first).add(history.second);
+      for (const auto& [id, number] : book.numbers) digest.add(id).add(number);
+    }
+  }
+
+ private:
+  struct Book {
+    std::map<Number, std::string> ids;
+    std::map<std::string, Number> numbers;
+  };
+
+  std::map<std::pair<std::string, Log>, Book> books_;
+};
+
+}  // namespace chat

@@ -1,0 +1,61 @@
+// Describes a failing run of any chat core for `replay --explain`: the events in the affected room,
+// without heartbeats, and then a table of what each connection was sent.
+#pragma once
+
+#include <map>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "messages.hpp"
+#include "sim/program.hpp"
+
+namespace chat {
+
+class Narrator {
+ public:
+  void on_input(core::Instant at, core::NodeId node, const Input& input);
+  void on_output(core::Instant at, core::NodeId node, const Ready& ready);
+  void on_crash(core::NodeId node);
+  /// A fault, or a step of a script.
+  void note(core::Instant at, const std::string& sentence);
+
+  sim::Account account(const sim::Finding& finding) const;
+
+ private:
+  struct Entry {
+    core::Instant at;
+    std::string room;  // empty: it concerns all rooms
+    std::string sentence;
+    bool is_presence = false;
+  };
+
+  struct Connection {
+    core::NodeId node;
+    std::string name;
+    std::string state = "open";
+    std::map<std::string, std::vector<Number>> sent;  // by room
+    std::map<std::string, std::string> people;        // the last list for each room
+  };
+
+  void add(const std::string& room, const std::string& sentence, bool is_presence = false);
+  std::string who(core::SessionId session);
+  void change(core::SessionId session, const std::string& state, const std::string& sentence);
+  void on_request(core::NodeId node, const core::Request<Protocol>& request);
+  void on_news(core::NodeId node, const News& news);
+  void on_persisted(core::NodeId node, const core::Persisted& persisted);
+  void on_reply(core::NodeId node, const core::Reply<Protocol>& reply);
+  void on_pushes(core::NodeId node, const std::vector<core::Push<Protocol>>& pushes);
+  std::string room_in(const std::string& violation) const;
+  std::vector<std::string> table(const std::string& room, bool with_people) const;
+
+  core::Instant now_;
+  std::vector<Entry> entries_;
+  std::map<core::SessionId, Connection> connections_;
+  std::set<std::string> rooms_;
+  std::set<std::string> ids_;
+  std::map<core::NodeId, std::map<core::WriteSeq, std::pair<std::string, Number>>> unsynced_;
+};
+
+}  // namespace chat

@@ -1,0 +1,61 @@
+// The named rules into which the chat's promises break down. README.md lists them by promise.
+#pragma once
+
+#include <cstdint>
+#include <span>
+#include <string>
+
+#include "messages.hpp"
+#include "sim/rule_text.hpp"
+
+namespace chat {
+
+enum class Guarantee : std::uint8_t {
+  said_once,
+  same_for_all,
+  nothing_missed,
+  slow_ones_wait,
+  heard_by_all,
+  who_is_there,
+};
+
+/// Grouped by promise, in the order of Guarantee.
+enum class Rule : std::uint8_t {
+  deduplication,
+  integrity,
+  persist_first,
+  durability,
+  truthful_responses,
+  limits,
+  total_order,
+  gapless,
+  no_duplicates,
+  resume,
+  topic_isolation,
+  paging,
+  fan_out,
+  backpressure,
+  head_of_line,
+  eventual_delivery,
+  presence,
+};
+
+struct Violation {
+  Rule rule = Rule::deduplication;
+  std::string what;
+};
+
+/// In the order of Rule.
+std::span<const sim::RuleText> rule_texts();
+Guarantee guarantee_of(Rule rule);
+/// "RULE: what happened"
+std::string finding_of(const Violation& violation);
+
+/// "message 3 of alps"
+std::string label(const std::string& room, Number number);
+/// "Ann (connection 4)"
+std::string label(const std::string& name, core::SessionId session);
+/// "node 2"
+std::string label(core::NodeId node);
+
+}  // namespace chat

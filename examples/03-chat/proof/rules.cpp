@@ -1,0 +1,231 @@
+#include "rules.hpp"
+
+#include <algorithm>
+#include <functional>
+
+#include "commands.hpp"
+#include "core/overloaded.hpp"
+#include "work.hpp"
+
+namespace chat {
+
+Presence presence_among(const std::string& room, const std::set<std::string>& names,
+                        std::uint32_t max_named) {
+  Presence presence{room, {names.begin(), names.end()}, 0};
+  for (; presence.people.size() > max_named; ++presence.others) presence.people.pop_back();
+  return presence;
+}
+
+std::string label(const Presence& presence) {
+  std::string names;
+  for (const std::string& name : presence.people) names += (names.empty() ? "" : ", ") + name;
+  const std::string more = " and " + std::to_string(presence.others) + " more";
+  return "[" + names + "]" + (presence.others > 0 ? more : "");
+}
+
+Rules::Rules(const Options& options)
+    : config_(Workload::config(options, core::NodeId{1})),
+      has_resets_(has_resets(options)),
+      enforces_limits_(options.enforces_limits != 0),
+      storage_(config_) {}
+
+/// Hosts send a step's replies before its pushes, whichever the core added first.
+void Rules::on_step(core::NodeId node, const Input& input, const Ready& ready) {
+  on_input(node, input);
+  while (checked_.writes < ready.writes.size()) {
+    storage_.on_write(node, ready.writes[checked_.writes++]);
+  }
+  while (checked_.replies < ready.replies.size()) on_reply(ready.replies[checked_.replies++]);
+  while (checked_.pushes < ready.pushes.size()) {
+    const core::Push<Protocol>& push = ready.pushes[checked_.pushes++];
+    for (const core::SessionId session : push.sessions) on_push(session, push.event);
+  }
+  while (checked_.closes < ready.closes.size()) {
+    Connection* closed = open_connection(ready.closes[checked_.closes++]);
+    if (closed != nullptr) closed->is_closed = true;
+  }
+}
+
+// ---- Connections --------------------------------------------------------------------------------
+
+void Rules::on_input(core::NodeId node, const Input& input) {
+  std::visit(core::Overloaded{
+                 [&](const core::Start<Protocol>& start) {
+                   on_crash(node);
+                   const auto lost = storage_.on_start(node, start.recovered);
+                   if (lost && !has_resets_) violations_.push_back(*lost);
+                 },
+                 [&](const core::Persisted& done) { storage_.on_persisted(node, done); },
+                 [&](const core::Request<Protocol>& request) { on_request(node, request); },
+                 [&](const core::Closed& closed) { connections_.erase(closed.session); },
+                 [&](const core::Backlog& backlog) {
+                   connections_[backlog.session].node = node;
+                   connections_[backlog.session].is_slow = backlog.full;
+                 },
+                 [](const auto&) {},
+             },
+             input);
+}
+
+void Rules::on_crash(core::NodeId node) {
+  std::erase_if(connections_, [&](const auto& one) { return one.second.node == node; });
+}
+
+void Rules::on_request(core::NodeId node, const core::Request<Protocol>& request) {
+  Connection& connection = connections_[request.session];
+  connection.node = node;
+  const std::string& room = room_of(request.command);
+  connection.pending[request.request] = {request.command, last_sent(room),
+                                         connection.rooms.contains(room)};
+  if (const Join* join = std::get_if<Join>(&request.command)) {
+    connection.name = join->name;
+    visitors_[room].insert(join->name);
+  }
+  if (const Say* say = std::get_if<Say>(&request.command)) {
+    ++connection.says;
+    if (!connection.name.empty())
+      posts_.try_emplace(say->id, Post{room, connection.name, say->text});
+  }
+}
+
+Rules::Connection* Rules::open_connection(core::SessionId session) {
+  const auto found = connections_.find(session);
+  return found == connections_.end() || found->second.is_closed ? nullptr : &found->second;
+}
+
+Number Rules::last_sent(const std::string& room) const {
+  const auto found = last_sent_.find(room);
+  return found == last_sent_.end() ? 0 : found->second;
+}
+
+// ---- Pushes -------------------------------------------------------------------------------------
+
+void Rules::on_push(core::SessionId session, const Event& event) {
+  Connection* connection = open_connection(session);
+  if (connection == nullptr) return;  // the host discards it
+  const Message* message = std::get_if<Message>(&event);
+  if (connection->is_slow) {
+    const std::string what = message != nullptr
+                                 ? label(message->room, message->number)
+                                 : "the user list of " + std::get<Presence>(event).room;
+    report(Rule::backpressure, label(connection->name, session) + " was sent " + what +
+                                   " although its send buffer was full");
+  }
+  if (message != nullptr) return check_delivery(session, *connection, *message);
+  const auto& presence = std::get<Presence>(event);
+  check_presence(presence);
+  const auto subscription = connection->rooms.find(presence.room);
+  if (subscription != connection->rooms.end()) subscription->second.presence = presence;
+}
+
+void Rules::check_delivery(core::SessionId session, Connection& connection,
+                           const Message& message) {
+  const auto was_sent = [&] {
+    return label(connection.name, session) + " was sent " + label(message.room, message.number);
+  };
+  const auto found = connection.rooms.find(message.room);
+  if (found == connection.rooms.end()) {
+    return report(Rule::topic_isolation, was_sent() + " without being in that room");
+  }
+  Subscription& subscription = found->second;
+  check_content(message);
+  check_numbered(message.room, subscription.log, message.number, message.id);
+  if (message.number != subscription.next) {
+    const bool is_old = message.number < subscription.next;
+    report(is_old ? Rule::no_duplicates : Rule::gapless,
+           was_sent() + ", but its next message is " + std::to_string(subscription.next));
+  }
+  subscription.next = std::max(subscription.next, std::uint64_t{message.number} + 1);
+}
+
+void Rules::check_content(const Message& message) {
+  const auto post = posts_.find(message.id);
+  const auto differs = [&](const std::string& field) {
+    report(Rule::integrity, label(message.room, message.number) + " has the wrong " + field);
+  };
+  if (post == posts_.end()) return differs("ID");
+  if (post->second.room != message.room) differs("room");
+  if (post->second.from != message.from) differs("sender");
+  if (post->second.text != message.text) differs("text");
+}
+
+/// Acknowledgments and pages do not name their log, so after a reset their numbers are ambiguous.
+void Rules::check_numbered(const std::string& room, std::optional<Log> log, Number number,
+                           const std::string& id) {
+  last_sent_[room] = std::max(last_sent_[room], number);
+  if (log || !has_resets_) {
+    const auto conflict = ledger_.add(room, has_resets_ ? log.value_or(0) : 0, number, id);
+    if (conflict) violations_.push_back(*conflict);
+  }
+  if (storage_.is_used() && !storage_.was_durable(room, number, id)) {
+    report(Rule::persist_first,
+           "a client was told of " + label(room, number) + " before it was on disk");
+  }
+}
+
+void Rules::check_presence(const Presence& presence) {
+  const std::vector<std::string>& people = presence.people;
+  const auto wrong = [&](const std::string& why) {
+    report(Rule::presence, "the user list " + label(presence) + " of " + presence.room + why);
+  };
+  if (std::ranges::adjacent_find(people, std::greater_equal()) != people.end()) {
+    wrong(" is unsorted or has a duplicate");
+  } else if (!std::ranges::includes(visitors_[presence.room], people)) {
+    wrong(" names somebody who never joined");
+  }
+}
+
+// ---- At rest ------------------------------------------------------------------------------------
+
+void Rules::check_settled() {
+  bool any_is_slow = false;
+  std::map<std::string, std::set<std::string>> names;
+  for (const auto& [session, connection] : connections_) {
+    if (connection.is_closed) continue;
+    any_is_slow = any_is_slow || connection.is_slow;
+    for (const auto& [room, one] : connection.rooms) names[room].insert(one.name);
+  }
+  for (const auto& [session, connection] : connections_) {
+    if (connection.is_closed || connection.is_slow) continue;
+    check_caught_up(session, connection, any_is_slow);
+    for (const auto& [room, one] : connection.rooms) {
+      const Presence expected = presence_among(room, names[room], config_.max_named);
+      if (one.presence == expected) continue;
+      report(Rule::presence, label(one.name, session) + " sees " + label(one.presence) + " in " +
+                                 room + " instead of " + label(expected));
+    }
+  }
+}
+
+void Rules::check_caught_up(core::SessionId session, const Connection& connection,
+                            bool any_is_slow) {
+  const std::string who = label(connection.name, session);
+  const auto stalled = [&](Rule rule, const std::string& what) {
+    report(any_is_slow ? Rule::head_of_line : rule,
+           who + what + (any_is_slow ? " while another client was slow" : ""));
+  };
+  for (const auto& [room, one] : connection.rooms) {
+    const auto [log, stored] = storage_.at_broker(room);
+    if (has_resets_ && one.log != log) {
+      stalled(Rule::fan_out, " was not told that " + room + " was reset");
+    } else if (one.next <= (has_resets_ ? stored : last_sent(room))) {
+      stalled(Rule::fan_out, " was never sent " + label(room, static_cast<Number>(one.next)));
+    }
+  }
+  for (const auto& [id, pending] : connection.pending) {
+    stalled(Rule::truthful_responses, " got no response in " + room_of(pending.command));
+  }
+}
+
+void Rules::add_to(core::Digest& digest) const {
+  storage_.add_to(digest);
+  ledger_.add_to(digest);
+  for (const auto& [session, connection] : connections_) {
+    digest.add(session).add(connection.says).add(std::uint64_t{connection.is_slow});
+    digest.add(std::uint64_t{connection.is_closed});
+    for (const auto& [room, one] : connection.rooms) digest.add(room).add(one.next);
+    for (const auto& [id, pending] : connection.pending) digest.add(id).add(pending.last_sent);
+  }
+}
+
+}  // namespace chat

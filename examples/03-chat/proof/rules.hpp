@@ -1,0 +1,119 @@
+// Checks everything that a node sends to its clients, before a client can hide a mistake by
+// dropping a duplicate or by reconnecting. It sees only inputs and outputs, so it fits any core.
+//
+//   rules.cpp             connections, and what is pushed to them
+//   rules_responses.cpp   the response to each kind of request
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "core/digest.hpp"
+#include "ledger.hpp"
+#include "rule.hpp"
+#include "storage.hpp"
+
+namespace chat {
+
+struct Options;
+
+/// The list that a room with these users must show.
+Presence presence_among(const std::string& room, const std::set<std::string>& names,
+                        std::uint32_t max_named);
+/// "[Ann, Bob]", or "[Ann] and 2 more"
+std::string label(const Presence& presence);
+
+class Rules {
+ public:
+  explicit Rules(const Options& options);
+
+  /// `ready` holds everything since the node's turn began.
+  void on_step(core::NodeId node, const Input& input, const Ready& ready);
+  void end_turn() { checked_ = {}; }
+  void on_crash(core::NodeId node);
+  /// For a system that has had time to finish: every connection that is not slow is up to date.
+  void check_settled();
+
+  /// The violations since the last call.
+  std::vector<Violation> take_violations() { return std::exchange(violations_, {}); }
+  const Storage& storage() const { return storage_; }
+  /// The highest number that any client was sent for this room.
+  Number last_sent(const std::string& room) const;
+  void add_to(core::Digest& digest) const;
+
+ private:
+  struct Subscription {
+    std::string name;
+    Log log = 0;
+    std::uint64_t next = 0;
+    Presence presence = {};
+  };
+
+  struct Pending {
+    Command command;
+    Number last_sent = 0;  // of its room, when it arrived
+    bool was_in_room = false;
+  };
+
+  struct Connection {
+    core::NodeId node;
+    std::string name;
+    std::map<std::string, Subscription> rooms;
+    std::map<core::RequestId, Pending> pending;
+    std::uint64_t says = 0;
+    bool is_slow = false;
+    bool is_closed = false;  // by its node, which may still have queued input from it
+  };
+
+  struct Post {
+    std::string room;
+    std::string from;
+    std::string text;
+  };
+
+  /// How much of the current turn's Ready has been checked.
+  struct Checked {
+    std::size_t writes = 0;
+    std::size_t replies = 0;
+    std::size_t pushes = 0;
+    std::size_t closes = 0;
+  };
+
+  void on_input(core::NodeId node, const Input& input);
+  void on_request(core::NodeId node, const core::Request<Protocol>& request);
+  Connection* open_connection(core::SessionId session);
+  void on_push(core::SessionId session, const Event& event);
+  void check_delivery(core::SessionId session, Connection& connection, const Message& message);
+  void check_content(const Message& message);
+  void check_presence(const Presence& presence);
+  void check_numbered(const std::string& room, std::optional<Log> log, Number number,
+                      const std::string& id);
+  void check_caught_up(core::SessionId session, const Connection& connection, bool any_is_slow);
+  void report(Rule rule, std::string what) { violations_.push_back({rule, std::move(what)}); }
+
+  // rules_responses.cpp
+  void on_reply(const core::Reply<Protocol>& reply);
+  void check_joined(const std::string& who, const Join& join, const Joined& joined);
+  void check_page(const Pending& pending, const Page& page);
+  std::optional<Refusal> exceeded_limit(const Command& command) const;
+  bool is_justified(const Connection& connection, const Pending& pending, Refusal reason) const;
+
+  Config config_;
+  bool has_resets_;
+  bool enforces_limits_;
+  Storage storage_;
+  Ledger ledger_;
+  std::map<core::SessionId, Connection> connections_;
+  std::map<std::string, Post> posts_;                      // by ID
+  std::map<std::string, std::set<std::string>> visitors_;  // everyone who ever asked to join a room
+  std::map<std::string, Number> last_sent_;
+  Checked checked_;
+  std::vector<Violation> violations_;
+};
+
+}  // namespace chat

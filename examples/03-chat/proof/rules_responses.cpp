@@ -1,0 +1,165 @@
+#include <algorithm>
+
+#include "commands.hpp"
+#include "core/overloaded.hpp"
+#include "messages_wire.hpp"
+#include "rules.hpp"
+#include "sim/text.hpp"
+
+namespace chat {
+
+namespace {
+
+bool is_response_to(const Command& command, const Result& result) {
+  const std::string& room = room_of(command);
+  const Say* say = std::get_if<Say>(&command);
+  const auto is_for_say = [&](const auto& one) {
+    return say != nullptr && one.room == room && one.id == say->id;
+  };
+  return std::visit(core::Overloaded{
+                        [&](const Joined& one) {
+                          return std::holds_alternative<Join>(command) && one.room == room;
+                        },
+                        [&](const Left& one) {
+                          return std::holds_alternative<Leave>(command) && one.room == room;
+                        },
+                        [&](const Page&) { return std::holds_alternative<Read>(command); },
+                        [&](const Refused& one) { return one == refuse(command, one.reason); },
+                        [&](const auto& one) { return is_for_say(one); },
+                    },
+                    result);
+}
+
+}  // namespace
+
+void Rules::on_reply(const core::Reply<Protocol>& reply) {
+  Connection* connection = open_connection(reply.session);
+  if (connection == nullptr) return;
+  const auto entry = connection->pending.extract(reply.request);
+  if (entry.empty()) return;  // the host reports a second response
+  const Pending& pending = entry.mapped();
+  const Command& command = pending.command;
+  const std::string who = label(connection->name, reply.session);
+  const auto wrong = [&](Rule rule) {
+    report(rule, who + " sent " + sim::to_text(command, 20) + " and got " +
+                     sim::to_text(reply.result, 20));
+  };
+  if (!is_response_to(command, reply.result)) return wrong(Rule::truthful_responses);
+  const bool is_accepted = !std::holds_alternative<Refused>(reply.result);
+  if (enforces_limits_ && is_accepted && exceeded_limit(command)) wrong(Rule::limits);
+  std::visit(core::Overloaded{
+                 [&](const Joined& joined) {
+                   const auto& join = std::get<Join>(command);
+                   check_joined(who, join, joined);
+                   connection->rooms[join.room] = {join.name, joined.log, joined.first};
+                 },
+                 [&](const Left& left) { connection->rooms.erase(left.room); },
+                 [&](const Said& said) { check_numbered(said.room, {}, said.number, said.id); },
+                 [&](const Page& page) { check_page(pending, page); },
+                 [&](const Refused& refused) {
+                   if (is_justified(*connection, pending, refused.reason)) return;
+                   wrong(Rule::truthful_responses);
+                 },
+                 [&](const Unknown& unknown) {
+                   const Number next = std::get<Say>(command).seen + 1;
+                   if (storage_.may_have_dropped(unknown.room, next)) return;
+                   wrong(Rule::truthful_responses);
+                 },
+             },
+             reply.result);
+}
+
+void Rules::check_joined(const std::string& who, const Join& join, const Joined& joined) {
+  const auto starts_at = [&](Number wanted) {
+    const bool is_dropped = joined.first > wanted && joined.first - 1 <= joined.last &&
+                            storage_.may_have_dropped(join.room, joined.first - 1);
+    return joined.first == wanted || is_dropped;
+  };
+  const auto wrong = [&](const std::string& how, Number wanted) {
+    report(Rule::resume, who + " joined " + join.room + how + " and was told to start at " +
+                             std::to_string(joined.first) + " instead of " +
+                             std::to_string(wanted));
+  };
+  const Number recent = joined.last - std::min(joined.last, config_.shown_messages) + 1;
+  const bool is_same_log = join.log.value_or(joined.log) == joined.log;
+  if (!join.after || !is_same_log) {
+    if (!starts_at(recent)) wrong(" as a new client", recent);
+    return;
+  }
+  const Number after = *join.after;
+  if (after <= joined.last && starts_at(after + 1)) return;
+  // A client that claims a message which does not exist may start over, or wait for the next one.
+  const bool may_be_ahead = has_resets_ || after > last_sent(join.room);
+  const bool skips_history = after > joined.last && joined.first == joined.last + 1;
+  if (may_be_ahead && (starts_at(recent) || skips_history)) return;
+  wrong(" after message " + std::to_string(after), after + 1);
+}
+
+void Rules::check_page(const Pending& pending, const Page& page) {
+  const auto& read = std::get<Read>(pending.command);
+  const auto wrong = [&](const std::string& why) {
+    const std::string before = read.before ? " before " + std::to_string(*read.before) : "";
+    report(Rule::paging, "a page of " + read.room + before + why);
+  };
+  const auto require_dropped = [&](Number number) {
+    if (number == 0 || storage_.may_have_dropped(read.room, number)) return;
+    wrong(" lacks message " + std::to_string(number));
+  };
+  const Number limit = std::max(read.before.value_or(last_number), Number{1}) - 1;
+  std::optional<Number> previous;
+  for (const Message& message : page.messages) {
+    check_content(message);
+    check_numbered(message.room, {}, message.number, message.id);
+    const bool is_next = !previous || message.number == *previous + 1;
+    if (message.room != read.room || !is_next || message.number > limit) {
+      return wrong(" has " + label(message.room, message.number) + " out of place");
+    }
+    previous = message.number;
+  }
+  if (page.messages.size() > config_.shown_messages) return wrong(" is too long");
+  if (previous && page.messages.size() < config_.shown_messages) {
+    require_dropped(page.messages.front().number - 1);
+  }
+  const Number newest = std::min(limit, pending.last_sent);
+  if (!has_resets_ && previous.value_or(0) < newest) require_dropped(newest);
+}
+
+std::optional<Refusal> Rules::exceeded_limit(const Command& command) const {
+  const auto is_invalid = [&](const std::string& name) {
+    return name.empty() || name.size() > config_.max_name_bytes;
+  };
+  const Join* join = std::get_if<Join>(&command);
+  if (is_invalid(room_of(command)) || (join != nullptr && is_invalid(join->name))) {
+    return Refusal::invalid;
+  }
+  const Say* say = std::get_if<Say>(&command);
+  if (say == nullptr) return {};
+  if (is_invalid(say->id) || say->text.empty()) return Refusal::invalid;
+  if (say->text.size() > config_.max_text_bytes) return Refusal::too_long;
+  return {};
+}
+
+bool Rules::is_justified(const Connection& connection, const Pending& pending,
+                         Refusal reason) const {
+  switch (reason) {
+    case Refusal::invalid:
+    case Refusal::too_long:
+      return exceeded_limit(pending.command) == reason;
+    case Refusal::not_in_room:
+      return !pending.was_in_room;
+    case Refusal::too_fast:
+      return connection.says > config_.max_says_a_second;
+    case Refusal::too_many_rooms:
+      if (std::holds_alternative<Say>(pending.command))
+        return storage_.rooms() >= config_.max_rooms;
+      return !pending.was_in_room && connection.rooms.size() >= config_.max_joined;
+    case Refusal::room_full:
+      return false;
+    case Refusal::no_server:
+      return connection.node == core::NodeId{1};
+    default:
+      return true;  // temporary, so the client retries and liveness is checked instead
+  }
+}
+
+}  // namespace chat

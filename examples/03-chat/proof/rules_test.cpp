@@ -1,0 +1,181 @@
+// Each rule must catch its mistake, which is made by changing what the shipped core receives or
+// sends. Mistakes that need a change of its code are in bugs/chat and in the exercises.
+#include <gtest/gtest.h>
+
+#include <algorithm>
+#include <fstream>
+#include <functional>
+#include <sstream>
+
+#include "chat.hpp"
+#include "rule.hpp"
+#include "sim/explain.hpp"
+#include "simulator.hpp"
+#include "system.hpp"
+#include "system/cores.hpp"
+
+namespace chat {
+namespace {
+
+struct Mistake {
+  std::function<void(Input&)> before = [](Input&) {};
+  std::function<void(const Input&, Ready&)> after = [](const Input&, Ready&) {};
+};
+
+class MistakenChat {
+ public:
+  static Mistake& mistake() {
+    static Mistake current;
+    return current;
+  }
+
+  MistakenChat(const Config& config, std::uint64_t seed) : chat_(config, seed) {}
+
+  void step(const core::Now& now, Input input, Ready& ready) {
+    mistake().before(input);
+    chat_.step(now, input, ready);
+    mistake().after(input, ready);
+  }
+  std::optional<core::Instant> next_timeout() const { return chat_.next_timeout(); }
+
+ private:
+  Chat chat_;
+};
+
+template <class C>
+Mistake on_command(const std::function<void(C&)>& change) {
+  return {.before = [change](Input& input) {
+    auto* request = std::get_if<core::Request<Protocol>>(&input);
+    if (auto* command = request == nullptr ? nullptr : std::get_if<C>(&request->command)) {
+      change(*command);
+    }
+  }};
+}
+
+template <class E>
+Mistake on_pushed(const std::function<void(E&, std::vector<core::SessionId>&)>& change) {
+  return {.after = [change](const Input&, Ready& ready) {
+    for (auto& push : ready.pushes) {
+      if (auto* event = std::get_if<E>(&push.event)) change(*event, push.sessions);
+    }
+  }};
+}
+
+/// The explanation of the first script that fails.
+std::string explained(const Mistake& mistake) {
+  constexpr std::uint64_t scripts = 16;
+  constexpr std::uint32_t max_seconds = 120;
+  MistakenChat::mistake() = mistake;
+  sys::use_class<Definition, MistakenChat>();
+  const sim::Program program = full_simulator();
+  for (std::uint64_t seed = 0; seed < scripts; ++seed) {
+    const sim::Plan plan = program.draw_plan(seed, {}).value();
+    const sim::RunResult result = program.run(plan, nullptr, sim::Hashing::without).value();
+    if (result.violated()) return sim::explain(program, plan, {plan, result}, max_seconds);
+  }
+  return {};
+}
+
+void expect_broken(const std::string& promise_and_rule, const Mistake& mistake) {
+  const std::string text = explained(mistake);
+  EXPECT_TRUE(text.contains("\nbroken: " + promise_and_rule + ": ")) << text;
+  EXPECT_TRUE(text.contains("\nread: src/real-time/")) << text;
+  EXPECT_LE(std::ranges::count(text, '\n'), 40) << text;
+}
+
+using SessionList = std::vector<core::SessionId>;
+
+TEST(ChatRules, AcceptTheShippedCore) { EXPECT_EQ(explained({}), ""); }
+
+TEST(ChatRules, CatchAChangedText) {
+  expect_broken("said-once: Message Integrity",
+                on_pushed<Message>([](Message& message, SessionList&) { message.text += "!"; }));
+}
+
+TEST(ChatRules, CatchAMessageThatIsNeverWritten) {
+  expect_broken("said-once: Persist Before Delivering", {.after = [](const Input&, Ready& ready) {
+                  for (auto& write : ready.writes) {
+                    const auto* message = std::get_if<Message>(&write.records.front());
+                    if (message != nullptr && message->number == 2) write.records.clear();
+                  }
+                }});
+}
+
+TEST(ChatRules, CatchAnUnjustifiedRejection) {
+  expect_broken("said-once: Truthful Responses", on_command<Say>([](Say& say) { say.text = ""; }));
+}
+
+TEST(ChatRules, CatchAnIgnoredLimit) {
+  expect_broken("said-once: Limits", on_command<Say>([](Say& say) {
+                  if (say.text.size() == 101) say.text.pop_back();
+                }));
+}
+
+TEST(ChatRules, CatchADuplicateThatClientsWouldDrop) {
+  expect_broken("nothing-missed: No Duplicate Delivery",
+                on_pushed<Message>([](Message&, SessionList& to) { to.push_back(to.front()); }));
+}
+
+TEST(ChatRules, CatchAGap) {
+  expect_broken("nothing-missed: Gapless Delivery",
+                on_pushed<Message>([](Message& message, SessionList& to) {
+                  if (message.number == 1) to.clear();
+                }));
+}
+
+TEST(ChatRules, CatchALostLastMessage) {
+  expect_broken("nothing-missed: Complete Fan-Out",
+                on_pushed<Message>([](Message& message, SessionList& to) {
+                  if (message.number == 2) to.clear();
+                }));
+}
+
+TEST(ChatRules, CatchAnIgnoredOffset) {
+  expect_broken("nothing-missed: Resume From Offset",
+                on_command<Join>([](Join& join) { join.after.reset(); }));
+}
+
+TEST(ChatRules, CatchALeakBetweenRooms) {
+  expect_broken("nothing-missed: Topic Isolation",
+                on_pushed<Message>([](Message& message, SessionList& to) {
+                  if (message.room == "alps") to.push_back({2});
+                }));
+}
+
+TEST(ChatRules, CatchAShiftedPage) {
+  expect_broken("nothing-missed: History Paging", on_command<Read>([](Read& read) {
+                  if (read.before == 5U) read.before = 4;
+                }));
+}
+
+TEST(ChatRules, CatchIgnoredBackpressure) {
+  expect_broken("slow-ones-wait: Backpressure", {.before = [](Input& input) {
+                  if (auto* backlog = std::get_if<core::Backlog>(&input)) backlog->full = false;
+                }});
+}
+
+TEST(ChatRules, CatchEveryoneWaitingForASlowClient) {
+  bool is_blocked = false;
+  expect_broken("slow-ones-wait: No Head-of-Line Blocking",
+                {.after = [&](const Input& input, Ready& ready) {
+                  if (std::holds_alternative<core::Start<Protocol>>(input)) is_blocked = false;
+                  if (const auto* one = std::get_if<core::Backlog>(&input)) is_blocked = one->full;
+                  if (is_blocked) ready.pushes.clear();
+                }});
+}
+
+TEST(ChatRules, CatchAnIncompleteUserList) {
+  expect_broken("who-is-there: Accurate Presence",
+                on_pushed<Presence>([](Presence& list, SessionList&) { list.people.resize(1); }));
+}
+
+TEST(ChatRules, CiteSectionsThatExist) {
+  for (const sim::RuleText& rule : rule_texts()) {
+    std::stringstream page;
+    page << std::ifstream(LAB_ROOT "/" + std::string(rule.page)).rdbuf();
+    EXPECT_TRUE(page.str().contains("\n## " + std::string(rule.section) + "\n")) << rule.name;
+  }
+}
+
+}  // namespace
+}  // namespace chat

@@ -1,0 +1,278 @@
+#include "scripted_chat.hpp"
+
+#include <chrono>
+#include <utility>
+
+#include "commands.hpp"
+#include "messages_wire.hpp"
+#include "sim/text.hpp"
+
+namespace chat {
+
+namespace {
+
+constexpr std::uint32_t tick_ms = 10;
+
+}  // namespace
+
+ScriptedChat::ScriptedChat(const Options& options, sim::Transcript* transcript)
+    : options_(options), transcript_(transcript), promises_(options) {
+  for (std::uint32_t node = 1; node <= 1 + options.servers; ++node) start({node});
+}
+
+// ---- Running the nodes --------------------------------------------------------------------------
+
+/// The limit ends an endless exchange of messages, which the random seeds report.
+bool ScriptedChat::is_over() const {
+  constexpr std::uint64_t max_steps = 50'000;
+  return !promises_.noted().empty() || steps_ >= max_steps;
+}
+
+void ScriptedChat::note(const std::string& sentence) {
+  if (is_over()) return;
+  narrator_.note(time_, sentence);
+  if (transcript_ != nullptr) transcript_->line(time_, "script", "says", sentence);
+}
+
+void ScriptedChat::trace(core::NodeId node, std::string_view does, const std::string& what) {
+  hash_.add(node).add(what);
+  if (transcript_ != nullptr) transcript_->line(time_, label(node), does, what);
+}
+
+void ScriptedChat::step(core::NodeId node, const Input& input) {
+  Host& host = hosts_.at(node);
+  if (is_over() || !host.core) return;
+  ++steps_;
+  Ready ready;
+  trace(node, "takes", sim::to_text(input, 60));
+  host.core->step({time_, {}}, input, ready);
+  promises_.on_step(node, input, ready);
+  promises_.on_ready(node, ready);
+  narrator_.on_input(time_, node, input);
+  narrator_.on_output(time_, node, ready);
+  for (const auto& write : ready.writes) {
+    trace(node, "writes", sim::to_text(write, 60));
+    host.unsynced.push_back(write);
+  }
+  for (const auto& message : ready.messages) {
+    trace(node, "sends", sim::to_text(message, 60));
+    in_flight_.push_back({node, message.to, message.message});
+    sent_.push_back(in_flight_.back());
+  }
+  for (const auto& reply : ready.replies) {
+    trace(node, "replies", sim::to_text(reply, 60));
+    on_reply(reply);
+  }
+  for (const auto& push : ready.pushes) trace(node, "pushes", sim::to_text(push, 60));
+  for (const core::SessionId session : ready.closes) on_close(node, session);
+}
+
+void ScriptedChat::on_reply(const core::Reply<Protocol>& reply) {
+  const auto name = names_.find(reply.session);
+  if (name == names_.end()) return;
+  pending_.erase(reply.request);
+  if (reply.request.value == requests_) response_ = reply.result;
+  if (const auto* joined = std::get_if<Joined>(&reply.result)) {
+    logs_[{name->second, joined->room}] = joined->log;
+  } else if (const auto* said = std::get_if<Said>(&reply.result)) {
+    acknowledged_[said->room] = std::max(acknowledged_[said->room], said->number);
+  } else if (const auto* refused = std::get_if<Refused>(&reply.result)) {
+    if (expected_ == refused->reason || closable_.contains(reply.session)) return;
+    promises_.report(Violation{Rule::truthful_responses,
+                               label(name->second, reply.session) + " was rejected in " +
+                                   refused->room + " with " + sim::to_text(refused->reason)});
+  }
+}
+
+void ScriptedChat::on_close(core::NodeId node, core::SessionId session) {
+  const auto name = names_.extract(session);
+  if (name.empty()) return;
+  closing_.emplace_back(node, session);
+  if (closable_.contains(session)) return;
+  promises_.report(Violation{Rule::fan_out, label(name.mapped(), session) +
+                                                " was disconnected although nothing had failed"});
+}
+
+/// False if nothing is left to do at this time.
+bool ScriptedChat::deliver_one() {
+  if (!closing_.empty()) {
+    const auto [node, session] = closing_.front();
+    closing_.pop_front();
+    step(node, core::Closed{session});
+    return true;
+  }
+  for (auto& [node, host] : hosts_) {
+    if (are_disks_paused_ || host.unsynced.empty()) continue;
+    const core::Write<Protocol> write = host.unsynced.front();
+    host.unsynced.erase(host.unsynced.begin());
+    if (write.lane == core::Lane::control) {  // the whole log is kept instead of snapshots
+      host.disk.log.push_back(write);
+      host.disk.last_control = write.seq;
+    }
+    step(node, core::Persisted{write.lane, write.seq});
+    return true;
+  }
+  if (in_flight_.empty()) return false;
+  const Packet packet = std::move(in_flight_.front());
+  in_flight_.pop_front();
+  if (partitioned_ != packet.from && partitioned_ != packet.to && hosts_.contains(packet.to)) {
+    step(packet.to, core::Receive<Protocol>{packet.from, packet.letter});
+  }
+  return true;
+}
+
+void ScriptedChat::run() {
+  while (!is_over() && deliver_one()) {
+  }
+}
+
+void ScriptedChat::wait(std::uint32_t ms) {
+  for (std::uint32_t waited = 0; waited < ms && !is_over(); waited += tick_ms) {
+    time_ += std::chrono::milliseconds(tick_ms);
+    for (const auto& [node, host] : hosts_) {
+      const auto due = host.core ? host.core->next_timeout() : std::nullopt;
+      if (due && *due <= time_) step(node, core::Timeout{});
+    }
+    run();
+  }
+}
+
+void ScriptedChat::settle() {
+  wait();
+  if (!is_over()) promises_.check_settled();
+}
+
+// ---- Clients ------------------------------------------------------------------------------------
+
+ScriptedChat::Member ScriptedChat::connect(const std::string& name, core::NodeId node) {
+  names_[{++sessions_}] = name;
+  return {{sessions_}, node, name};
+}
+
+ScriptedChat::Member ScriptedChat::enter(const std::string& name, core::NodeId node,
+                                         std::optional<Number> after) {
+  Member member = connect(name, node);
+  join(member, darkroom, after);
+  return member;
+}
+
+void ScriptedChat::join(const Member& member, const std::string& room,
+                        std::optional<Number> after) {
+  const auto known = logs_.find({member.name, room});
+  const auto log = after && known != logs_.end() ? std::optional(known->second) : std::nullopt;
+  request(member, Join{room, member.name, log, after});
+}
+
+Say ScriptedChat::draft(const std::string& room) {
+  const std::string number = std::to_string(++drafts_);
+  return {room, "m" + number, acknowledged_[room], "photo " + number};
+}
+
+void ScriptedChat::post(const Member& member, int count, const std::string& room) {
+  for (; count > 0; --count) request(member, draft(room));
+}
+
+void ScriptedChat::request(const Member& member, const Command& command) {
+  constexpr int max_ticks = 30;
+  response_.reset();
+  if (!names_.contains(member.session)) return;
+  pending_[{++requests_}] = member.session;
+  step(member.node, core::Request<Protocol>{member.session, {requests_}, command});
+  run();
+  for (int tick = 0; tick < max_ticks && !response_; ++tick) wait(tick_ms);
+}
+
+void ScriptedChat::expect_rejection(const Member& member, const Command& command, Refusal reason) {
+  expected_ = reason;
+  request(member, command);
+  expected_.reset();
+  if (is_over() || response_ == Result(refuse(command, reason))) return;
+  promises_.report(Violation{
+      Rule::limits, label(member.name, member.session) + " sent " + sim::to_text(command, 20) +
+                        " and was not rejected with " + sim::to_text(reason)});
+}
+
+void ScriptedChat::expect_no_pending_requests() {
+  for (const auto& [request, session] : pending_) {
+    if (is_over() || !names_.contains(session)) continue;
+    promises_.report(
+        Violation{Rule::limits,
+                  "a request from " + label(names_.at(session), session) + " did not time out"});
+  }
+}
+
+void ScriptedChat::close(const Member& member) {
+  if (names_.erase(member.session) > 0) step(member.node, core::Closed{member.session});
+  run();
+}
+
+void ScriptedChat::set_slow(const Member& member, bool is_slow) {
+  if (!names_.contains(member.session)) return;
+  step(member.node, core::Backlog{member.session, is_slow ? 100'000U : 0U, is_slow});
+  run();
+}
+
+// ---- Faults -------------------------------------------------------------------------------------
+
+void ScriptedChat::resume_disks() {
+  are_disks_paused_ = false;
+  run();
+}
+
+void ScriptedChat::crash(core::NodeId node) {
+  note(label(node) + " lost power");
+  hosts_.at(node).core.reset();
+  hosts_.at(node).unsynced.clear();
+  promises_.on_crash(node);
+  narrator_.on_crash(node);
+}
+
+void ScriptedChat::start(core::NodeId node) {
+  if (is_over()) return;
+  Host& host = hosts_[node];
+  ++host.starts;
+  host.core.emplace(Workload::config(options_, node), 10 * host.starts + node.value);
+  step(node, core::Start<Protocol>{host.disk, host.starts, core::DiskId{node.value}});
+  run();
+}
+
+void ScriptedChat::restart_all() {
+  for (const auto& [node, host] : hosts_) crash(node);
+  are_disks_paused_ = false;
+  for (const auto& [node, host] : hosts_) start(node);
+}
+
+void ScriptedChat::restore() {
+  crash(broker);
+  note("the broker's disk was restored from a backup");
+  hosts_.at(broker).disk = backup_;
+  start(broker);
+}
+
+void ScriptedChat::partition(core::NodeId node) {
+  note("a partition separated " + label(node) + " from the other nodes");
+  partitioned_ = node;
+}
+
+void ScriptedChat::heal() {
+  note("the partition healed");
+  partitioned_.reset();
+}
+
+void ScriptedChat::deliver_duplicates() {
+  note("duplicates of all earlier messages between nodes arrived, newest first");
+  in_flight_.assign(sent_.rbegin(), sent_.rend());
+  run();
+}
+
+sim::ScriptedRun ScriptedChat::result() const {
+  sim::RunResult result;
+  result.noted.assign(promises_.noted().begin(), promises_.noted().end());
+  result.events = steps_;
+  result.simulated = time_.time_since_epoch();
+  result.hash = hash_.value();
+  result.tallies = promises_.tallies();
+  return {result, result.noted.empty() ? sim::Account{} : narrator_.account(result.noted.front())};
+}
+
+}  // namespace chat

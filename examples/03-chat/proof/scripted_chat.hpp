@@ -1,0 +1,127 @@
+// A chat whose clients, network, disks and clock are driven by a script. It stops at the first
+// violation. A core without a broker gets one server, which then plays both.
+#pragma once
+
+#include <cstdint>
+#include <deque>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "narrator.hpp"
+#include "promises.hpp"
+#include "sim/scripts.hpp"
+#include "system.hpp"
+#include "work.hpp"
+
+namespace chat {
+
+class ScriptedChat {
+ public:
+  struct Member {
+    core::SessionId session;
+    core::NodeId node;
+    std::string name;
+  };
+
+  static constexpr core::NodeId broker{1};
+  static constexpr core::NodeId first_server{2};
+  static constexpr const char* darkroom = "darkroom";
+
+  /// `transcript` may be null.
+  ScriptedChat(const Options& options, sim::Transcript* transcript);
+
+  bool has_broker() const { return options_.servers > 1; }
+  core::NodeId second_server() const { return {1 + options_.servers}; }
+
+  // Clients. A request waits for its response, but not forever.
+  Member connect(const std::string& name, core::NodeId node);
+  /// Connects and joins the darkroom.
+  Member enter(const std::string& name, core::NodeId node, std::optional<Number> after = {});
+  void join(const Member& member, const std::string& room, std::optional<Number> after = {});
+  Say draft(const std::string& room = darkroom);
+  void post(const Member& member, int count = 1, const std::string& room = darkroom);
+  void request(const Member& member, const Command& command);
+  void expect_rejection(const Member& member, const Command& command, Refusal reason);
+  /// Every open connection has had its responses, or a timeout.
+  void expect_no_pending_requests();
+  void close(const Member& member);
+  void set_slow(const Member& member, bool is_slow);
+  /// From now on the server may end this connection.
+  void allow_closing(const Member& member) { closable_.insert(member.session); }
+
+  // Faults.
+  void pause_disks() { are_disks_paused_ = true; }
+  void resume_disks();
+  /// Loses the writes that are not durable.
+  void crash(core::NodeId node);
+  void start(core::NodeId node);
+  void restart_all();
+  void back_up() { backup_ = hosts_.at(broker).disk; }
+  void restore();
+  void partition(core::NodeId node);
+  void heal();
+  /// Delivers every earlier message between nodes again, newest first.
+  void deliver_duplicates();
+
+  /// Lets time pass, by default for longer than any timeout but the broker's.
+  void wait(std::uint32_t ms = 1'500);
+  /// Waits, and then checks that all clients are up to date.
+  void settle();
+
+  sim::ScriptedRun result() const;
+
+ private:
+  struct Host {
+    std::optional<AnyChat> core;
+    core::Recovered<Protocol> disk;
+    std::vector<core::Write<Protocol>> unsynced;
+    std::uint64_t starts = 0;
+  };
+
+  struct Packet {
+    core::NodeId from;
+    core::NodeId to;
+    Letter letter;
+  };
+
+  bool is_over() const;
+  void note(const std::string& sentence);
+  void trace(core::NodeId node, std::string_view does, const std::string& what);
+  void step(core::NodeId node, const Input& input);
+  void on_reply(const core::Reply<Protocol>& reply);
+  void on_close(core::NodeId node, core::SessionId session);
+  bool deliver_one();
+  void run();
+
+  Options options_;
+  sim::Transcript* transcript_;
+  Promises promises_;
+  Narrator narrator_;
+  core::Instant time_;
+  std::map<core::NodeId, Host> hosts_;
+  core::Recovered<Protocol> backup_;
+  std::deque<Packet> in_flight_;
+  std::vector<Packet> sent_;
+  std::deque<std::pair<core::NodeId, core::SessionId>> closing_;
+  std::optional<core::NodeId> partitioned_;
+  bool are_disks_paused_ = false;
+
+  std::map<core::SessionId, std::string> names_;  // of the open connections
+  std::set<core::SessionId> closable_;
+  std::map<core::RequestId, core::SessionId> pending_;
+  std::map<std::pair<std::string, std::string>, Log> logs_;  // by name and room
+  std::map<std::string, Number> acknowledged_;               // the last in each room
+  std::optional<Result> response_;                           // to the latest request
+  std::optional<Refusal> expected_;
+  std::uint64_t sessions_ = 0;
+  std::uint64_t requests_ = 0;
+  std::uint64_t drafts_ = 0;
+  std::uint64_t steps_ = 0;
+  core::Digest hash_;
+};
+
+}  // namespace chat

@@ -1,0 +1,370 @@
+#include "scripts.hpp"
+
+#include <string>
+
+#include "scripted_chat.hpp"
+
+namespace chat {
+
+namespace {
+
+using Member = ScriptedChat::Member;
+constexpr core::NodeId first_server = ScriptedChat::first_server;
+constexpr const char* darkroom = ScriptedChat::darkroom;
+constexpr const char* alps = "alps";
+
+// ---- For any core -------------------------------------------------------------------------------
+
+void late_close(ScriptedChat& chat) {
+  const Member pat = chat.enter("Pat", chat.second_server());
+  const Member old = chat.enter("Ann", first_server);
+  chat.post(pat);
+  const Member ann = chat.enter("Ann", first_server, 1);
+  chat.close(old);
+  chat.post(pat);
+  chat.settle();
+  const Member phone = chat.enter("Ann", first_server, 2);
+  chat.post(phone);
+  chat.settle();
+  chat.close(phone);
+  chat.settle();
+  chat.close(ann);
+  chat.settle();
+}
+
+void two_rooms(ScriptedChat& chat) {
+  const Member pat = chat.enter("Pat", first_server);
+  const Member ann = chat.enter("Ann", chat.second_server());
+  const Member bob = chat.connect("Bob", first_server);
+  chat.join(bob, alps);
+  chat.post(pat);
+  chat.post(bob, 1, alps);
+  chat.post(ann);
+  chat.settle();
+  chat.join(pat, alps);
+  chat.request(pat, Leave{darkroom});
+  chat.post(ann);
+  chat.post(bob, 1, alps);
+  chat.expect_rejection(pat, chat.draft(), Refusal::not_in_room);
+  chat.settle();
+}
+
+void retries(ScriptedChat& chat) {
+  const Member pat = chat.enter("Pat", first_server);
+  const Member ann = chat.enter("Ann", chat.second_server());
+  const Say first = chat.draft();
+  chat.request(pat, first);
+  chat.post(ann);
+  chat.request(pat, first);
+  chat.settle();
+  const Say second = chat.draft();
+  chat.pause_disks();
+  chat.request(pat, second);
+  chat.close(pat);
+  chat.post(ann);
+  const Member again = chat.enter("Pat", chat.second_server(), 2);
+  chat.request(again, second);
+  chat.resume_disks();
+  chat.settle();
+  chat.restart_all();
+  chat.request(chat.enter("Pat", first_server, 4), second);
+  chat.settle();
+}
+
+void resume(ScriptedChat& chat) {
+  const Member pat = chat.enter("Pat", first_server);
+  chat.post(pat);
+  chat.close(chat.enter("Ann", chat.second_server()));
+  chat.post(pat, 7);
+  chat.enter("Ann", chat.second_server(), 1);
+  chat.settle();
+  for (const std::optional<Number> after : {std::optional<Number>(), {0}, {8}, {99}}) {
+    const Member bob = chat.enter("Bob", first_server, after);
+    chat.settle();
+    chat.close(bob);
+  }
+  chat.join(pat, darkroom, 6);
+  chat.post(pat);
+  chat.settle();
+}
+
+void join_during_write(ScriptedChat& chat) {
+  const Member pat = chat.enter("Pat", first_server);
+  chat.post(pat);
+  chat.pause_disks();
+  chat.post(pat);
+  chat.enter("Bob", chat.second_server());
+  chat.resume_disks();
+  chat.post(pat);
+  chat.settle();
+}
+
+void slow_consumer(ScriptedChat& chat) {
+  const Member ann = chat.enter("Ann", first_server);
+  const Member bob = chat.enter("Bob", first_server);
+  chat.set_slow(bob, true);
+  chat.post(ann, 2);
+  chat.settle();
+  chat.set_slow(bob, false);
+  chat.settle();
+  chat.join(ann, alps);
+  chat.post(ann, 1, alps);
+  chat.set_slow(bob, true);
+  chat.join(bob, alps);
+  const Member pat = chat.enter("Pat", chat.second_server());
+  chat.post(pat, 5);
+  chat.settle();
+  chat.set_slow(bob, false);
+  chat.settle();
+  const Member phone = chat.connect("Bob", first_server);
+  chat.request(phone, Read{darkroom, {}});
+  chat.set_slow(phone, true);
+  chat.join(phone, darkroom);
+  chat.close(phone);
+  chat.post(ann);
+  chat.settle();
+}
+
+void power_failure(ScriptedChat& chat) {
+  const Member pat = chat.enter("Pat", first_server);
+  chat.post(pat);
+  chat.pause_disks();
+  const Say lost = chat.draft();
+  chat.request(pat, lost);
+  chat.restart_all();
+  chat.post(chat.enter("Ann", chat.second_server()));
+  chat.request(chat.enter("Pat", first_server, 1), lost);
+  chat.settle();
+}
+
+void history_pages(ScriptedChat& chat) {
+  const Member pat = chat.enter("Pat", first_server);
+  const Member bob = chat.connect("Bob", chat.second_server());
+  chat.request(bob, Read{darkroom, {}});
+  chat.post(pat, 5);
+  for (const Number before : {0U, 1U, 2U, 5U, 6U, 7U, last_number}) {
+    chat.request(bob, Read{darkroom, before});
+  }
+  chat.pause_disks();
+  chat.post(pat);
+  chat.request(bob, Read{darkroom, {}});
+  chat.resume_disks();
+  chat.settle();
+}
+
+void lagging_server(ScriptedChat& chat) {
+  const Member ann = chat.enter("Ann", first_server);
+  const Member bob = chat.enter("Bob", chat.second_server());
+  chat.post(bob);
+  chat.partition(chat.second_server());
+  chat.post(ann, 4);
+  chat.close(ann);
+  chat.enter("Ann", chat.second_server(), 5);
+  chat.post(bob);
+  chat.heal();
+  chat.settle();
+  chat.deliver_duplicates();
+  chat.settle();
+  chat.crash(chat.second_server());
+  chat.start(chat.second_server());
+  const Member again = chat.enter("Bob", chat.second_server(), 6);
+  chat.pause_disks();
+  chat.post(again, 3);
+  chat.deliver_duplicates();
+  chat.resume_disks();
+  chat.settle();
+}
+
+void dead_server(ScriptedChat& chat) {
+  chat.post(chat.enter("Pat", chat.second_server()));
+  Member ann = chat.enter("Ann", first_server);
+  chat.settle();
+  chat.crash(chat.second_server());
+  if (!chat.has_broker()) {
+    chat.start(first_server);
+    ann = chat.enter("Ann", first_server, 1);
+  }
+  chat.post(ann);
+  chat.settle();
+}
+
+// ---- For the shipped core -----------------------------------------------------------------------
+
+void size_limits(ScriptedChat& chat) {
+  const std::string longest(Config{}.max_name_bytes, 'x');
+  const Member pat = chat.enter("Pat", first_server);
+  chat.request(pat, Say{darkroom, longest, 0, std::string(100, '.')});
+  chat.expect_rejection(pat, Say{darkroom, "a", 0, std::string(101, '.')}, Refusal::too_long);
+  chat.expect_rejection(pat, Say{darkroom, "b", 0, ""}, Refusal::invalid);
+  for (const std::string& name : {std::string(), longest + "x"}) {
+    chat.expect_rejection(pat, Say{darkroom, name, 0, "hello"}, Refusal::invalid);
+    chat.expect_rejection(pat, Join{name, "Pat", {}, {}}, Refusal::invalid);
+    chat.expect_rejection(chat.connect(name, first_server), Join{alps, name, {}, {}},
+                          Refusal::invalid);
+  }
+  chat.join(pat, longest);
+  chat.expect_rejection(pat, Join{alps, "Pat", {}, {}}, Refusal::too_many_rooms);
+  chat.join(pat, darkroom, 1);
+  chat.post(pat, 1, longest);
+  const Member ann = chat.enter("Ann", chat.second_server());
+  chat.join(ann, alps);
+  chat.expect_rejection(ann, chat.draft(alps), Refusal::too_many_rooms);
+  chat.post(ann);
+  chat.enter("Bob", first_server);
+  chat.expect_rejection(chat.connect("Bob", ScriptedChat::broker), Leave{darkroom},
+                        Refusal::no_server);
+  chat.settle();
+}
+
+void rate_limit(ScriptedChat& chat) {
+  const Member pat = chat.enter("Pat", first_server);
+  const Member ann = chat.enter("Ann", first_server);
+  for (int round = 0; round < 2; ++round) {
+    chat.settle();
+    chat.post(pat, 10);
+    chat.expect_rejection(pat, chat.draft(), Refusal::too_fast);
+    chat.post(ann);
+  }
+  chat.settle();
+}
+
+void trimmed_history(ScriptedChat& chat) {
+  const Member pat = chat.enter("Pat", first_server);
+  const Member bob = chat.enter("Bob", chat.second_server());
+  const Say oldest = chat.draft();
+  chat.request(pat, oldest);
+  chat.set_slow(bob, true);
+  chat.allow_closing(bob);
+  chat.post(pat, 9);
+  chat.settle();
+  chat.request(pat, oldest);
+  for (const Number seen : {1U, 2U}) {
+    Say late = chat.draft();
+    late.seen = seen;
+    chat.request(pat, late);
+  }
+  chat.set_slow(bob, false);
+  chat.enter("Bob", chat.second_server(), 1);
+  chat.request(pat, Read{darkroom, 6});
+  chat.settle();
+}
+
+void broker_outage(ScriptedChat& chat) {
+  const Member pat = chat.enter("Pat", first_server);
+  const Member ann = chat.enter("Ann", chat.second_server());
+  const Member bob = chat.connect("Bob", first_server);
+  chat.post(pat);
+  chat.crash(ScriptedChat::broker);
+  chat.allow_closing(pat);
+  chat.allow_closing(bob);
+  chat.post(pat);
+  chat.join(bob, alps);
+  const Member reader = chat.connect("Bob", chat.second_server());
+  chat.allow_closing(reader);
+  chat.request(reader, Read{darkroom, {}});
+  chat.wait(default_broker_timeout_ms);
+  chat.expect_no_pending_requests();
+  chat.start(ScriptedChat::broker);
+  chat.post(ann);
+  chat.settle();
+}
+
+void deleted_room(ScriptedChat& chat) {
+  const Member pat = chat.enter("Pat", first_server);
+  const Member ann = chat.connect("Ann", chat.second_server());
+  chat.join(ann, alps);
+  chat.post(ann, 1, alps);
+  chat.post(pat, 2);
+  chat.allow_closing(pat);
+  chat.request(chat.connect("an operator", ScriptedChat::broker), Leave{darkroom, true});
+  chat.settle();
+  chat.post(chat.enter("Bob", chat.second_server()), 3);
+  chat.enter("Pat", first_server, 2);
+  chat.settle();
+  chat.restart_all();
+  chat.post(chat.enter("Bob", first_server, 3));
+  chat.settle();
+}
+
+void restored_backup(ScriptedChat& chat) {
+  const Member pat = chat.enter("Pat", first_server);
+  chat.post(pat);
+  chat.back_up();
+  chat.post(pat, 2);
+  chat.allow_closing(pat);
+  chat.partition(first_server);
+  chat.restore();
+  const Member ann = chat.enter("Ann", chat.second_server());
+  chat.allow_closing(ann);
+  chat.set_slow(ann, true);  // so that nobody receives a reused number before the reset
+  chat.post(ann, 2);
+  chat.heal();
+  chat.settle();
+  chat.post(chat.enter("Pat", first_server, 3));
+  chat.settle();
+}
+
+// ---- The list -----------------------------------------------------------------------------------
+
+Options script_options() {
+  Options options;
+  options.shown_messages = 3;
+  options.piece_messages = 2;
+  options.snapshot_bytes = UINT32_MAX;
+  return options;
+}
+
+sim::Script script_of(std::string_view name, void (*play)(ScriptedChat&), const Options& options,
+                      const std::function<bool()>& uses_broker) {
+  return {name, [=](sim::Transcript* transcript) {
+            Options chosen = options;
+            chosen.servers = uses_broker() ? 2 : 1;
+            ScriptedChat chat(chosen, transcript);
+            play(chat);
+            return chat.result();
+          }};
+}
+
+std::vector<sim::Script> shared_scripts(const Options& options,
+                                        const std::function<bool()>& uses_broker) {
+  const auto script = [&](std::string_view name, void (*play)(ScriptedChat&)) {
+    return script_of(name, play, options, uses_broker);
+  };
+  return {script("late-close", late_close),
+          script("two-rooms", two_rooms),
+          script("resume", resume),
+          script("join-during-write", join_during_write),
+          script("retries", retries),
+          script("slow-consumer", slow_consumer),
+          script("power-failure", power_failure),
+          script("history-pages", history_pages),
+          script("lagging-server", lagging_server),
+          script("dead-server", dead_server)};
+}
+
+}  // namespace
+
+std::vector<sim::Script> basic_scripts(const std::function<bool()>& uses_broker) {
+  return shared_scripts(script_options(), uses_broker);
+}
+
+std::vector<sim::Script> all_scripts() {
+  const auto always = [] { return true; };
+  Options options = script_options();
+  options.enforces_limits = 1;
+  std::vector<sim::Script> scripts = shared_scripts(options, always);
+  options.kept_messages = 8;
+  options.max_text_bytes = 100;
+  options.max_says_a_second = 10;
+  options.max_joined = options.max_rooms = options.max_named = 2;
+  scripts.push_back(script_of("size-limits", size_limits, options, always));
+  scripts.push_back(script_of("rate-limit", rate_limit, options, always));
+  scripts.push_back(script_of("trimmed-history", trimmed_history, options, always));
+  scripts.push_back(script_of("broker-outage", broker_outage, options, always));
+  options.lost_disks = 1;  // so that the checker accepts a reset
+  scripts.push_back(script_of("deleted-room", deleted_room, options, always));
+  scripts.push_back(script_of("restored-backup", restored_backup, options, always));
+  return scripts;
+}
+
+}  // namespace chat

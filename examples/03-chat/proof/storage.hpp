@@ -1,0 +1,62 @@
+// What the nodes have written to disk, as seen from their writes and recoveries.
+#pragma once
+
+#include <cstdint>
+#include <deque>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "core/digest.hpp"
+#include "messages.hpp"
+#include "rule.hpp"
+
+namespace chat {
+
+class Storage {
+ public:
+  explicit Storage(const Config& config)
+      : kept_messages_(config.kept_messages), kept_bytes_(config.kept_bytes) {}
+
+  /// Reports a durable message that the node has not recovered.
+  std::optional<Violation> on_start(core::NodeId node, const core::Recovered<Protocol>& recovered);
+  void on_write(core::NodeId node, const core::Write<Protocol>& write);
+  void on_persisted(core::NodeId node, const core::Persisted& persisted);
+
+  /// False for a core that keeps everything in memory.
+  bool is_used() const { return !rooms_.empty(); }
+  /// Whether this message has ever been durable on any node.
+  bool was_durable(const std::string& room, Number number, const std::string& id) const;
+  /// Whether enough was written after this message for the room's limits to drop it.
+  bool may_have_dropped(const std::string& room, Number number) const;
+  /// The room's current log and last durable number at the broker.
+  std::pair<Log, Number> at_broker(const std::string& room) const;
+  /// How many rooms have had a message written.
+  std::uint64_t rooms() const { return rooms_.size(); }
+  void add_to(core::Digest& digest) const;
+
+ private:
+  struct Room {
+    std::map<Number, std::uint64_t> sizes;  // of every message that was written
+    std::set<std::pair<Number, std::string>> durable;
+  };
+
+  struct Disk {
+    std::deque<core::Write<Protocol>> unsynced;
+    std::map<std::string, Number> last;
+    Log log = 0;
+    std::map<std::string, Log> room_logs;
+  };
+
+  void make_durable(Disk& disk, const std::vector<Record>& records);
+
+  std::uint64_t kept_messages_;
+  std::uint64_t kept_bytes_;
+  std::map<std::string, Room> rooms_;
+  std::map<core::NodeId, Disk> disks_;
+};
+
+}  // namespace chat

@@ -89,6 +89,13 @@ Asking refer_to_broker(const Places&, const HttpRequest&) {
       "Only the broker deletes rooms. Nothing was changed. Send this request to the broker."));
 }
 
+Asking reject_deletion(const Places&, const HttpRequest&) {
+  return std::unexpected(api::not_done(
+      403, "shipped_core_only",
+      "A node with --core cannot delete rooms. Nothing was changed. To delete all of them, stop "
+      "the chat and remove its data directory."));
+}
+
 // ---- What a node knows --------------------------------------------------------------------------
 
 net::ObjectText about(const std::string& room, const History& history, const Presence& presence) {
@@ -129,7 +136,7 @@ bool names(std::string_view list, std::string_view wanted) {
 
 }  // namespace
 
-Api::Api(bool is_broker) {
+Api::Api(bool is_broker, Kind kind) : is_broker_(is_broker) {
   for (const char* file :
        {"/", "/client.css", "/client.js", "/talk.js", "/connection.js", "/messages.js"}) {
     routes_.add("GET", file, show_page);
@@ -137,7 +144,8 @@ Api::Api(bool is_broker) {
   routes_.add("GET", "/page/{file}", show_part);
   routes_.add("GET", "/chat", ask_for_web_socket);
   routes_.add("GET", "/rooms/{room}/messages", read_messages);
-  routes_.add("DELETE", "/rooms/{room}", is_broker ? delete_room : refer_to_broker);
+  const Handler at_broker = kind == Kind::shipped ? delete_room : reject_deletion;
+  routes_.add("DELETE", "/rooms/{room}", is_broker ? at_broker : refer_to_broker);
   routes_.add("GET", "/openapi.yaml", describe);
   routes_.add("GET", "/asyncapi.yaml", describe);
 }
@@ -198,6 +206,10 @@ std::string Api::state(const Chat& core) const {
       .text("role", broker != nullptr ? "broker" : "server")
       .json("rooms", broker != nullptr ? rooms_json(*broker) : rooms_json(*core.server()))
       .take();
+}
+
+std::string Api::state(const AnyChat&) const {
+  return net::ObjectText().text("role", is_broker_ ? "broker" : "server").take();
 }
 
 }  // namespace chat

@@ -9,6 +9,7 @@
 // An error is application/problem+json with a "reason" and the "outcome": "not_done".
 #pragma once
 
+#include <cstdint>
 #include <expected>
 #include <optional>
 #include <string>
@@ -19,6 +20,7 @@
 #include "chat.hpp"
 #include "net/http.hpp"
 #include "net/routes.hpp"
+#include "system.hpp"
 
 namespace chat {
 
@@ -27,7 +29,10 @@ using Asking = std::expected<Command, net::HttpResponse>;
 /// Between connections and the core (net/node.hpp).
 class Api {
  public:
-  explicit Api(bool is_broker = false);
+  /// Only the shipped core can delete a room.
+  enum class Kind : std::uint8_t { shipped, any };
+
+  explicit Api(bool is_broker = false, Kind kind = Kind::shipped);
 
   /// Of a request: what it asks of the core, or the answer if the core need not be asked.
   Asking command(const net::HttpRequest& request) const;
@@ -41,6 +46,8 @@ class Api {
 
   /// Who is in which room, as far as this node knows.
   std::string state(const Chat& core) const;
+  /// Only the role, because another core does not expose its rooms.
+  std::string state(const AnyChat& core) const;
 
   /// Why this node cannot serve, for GET /ready: a reason and a sentence.
   std::optional<std::pair<std::string, std::string>> not_ready(const Chat& core) const;
@@ -51,6 +58,7 @@ class Api {
  private:
   using Handler = Asking (*)(const net::PathParameters& places, const net::HttpRequest& request);
 
+  bool is_broker_;
   net::Routes<Handler> routes_;
 };
 

@@ -7,6 +7,7 @@
 #include "net/address.hpp"
 #include "net/peer_list.hpp"
 #include "net/program.hpp"
+#include "system/node_main.hpp"
 
 namespace {
 
@@ -65,11 +66,14 @@ int main(int argc, char** argv) {
   flags.turn("--restored", restored, true,
              "Broker: use once after restoring a backup, so that all clients reload their rooms");
   flags.check([&] { return take_members(peers, flags.given("--peer-port"), options, config); });
-  if (const auto ended = flags.parse(argc, argv)) return *ended;
 
-  config.broker_timeout_ms = broker_timeout_ms;
-  config.restored = restored;
-  const bool is_broker = config.self == config.members.front().id;
-  net::start_log();
-  return net::run_node<chat::LoggedChat>(config, options, chat::Api(is_broker));
+  const auto run = [&]<class Core>(chat::Api::Kind kind) {
+    config.broker_timeout_ms = broker_timeout_ms;
+    config.restored = restored;
+    const bool is_broker = config.self == config.members.front().id;
+    return net::run_node<Core>(config, options, chat::Api(is_broker, kind));
+  };
+  return sys::node_main<chat::Definition>(
+      flags, argc, argv, [&] { return run.operator()<chat::LoggedChat>(chat::Api::Kind::shipped); },
+      [&] { return run.operator()<chat::AnyChat>(chat::Api::Kind::any); });
 }

@@ -61,7 +61,7 @@ paths:
         "204": {description: The deletion is durable.}
         "400": {$ref: "#/components/responses/BadRequest"}
         "403":
-          description: This is a server. Send the request to the broker.
+          description: This is a server, so send the request to the broker; or the node runs with --core.
           content: {application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}}
         "404":
           description: No room of that name has messages.
@@ -121,12 +121,12 @@ paths:
       summary: Who is in which room, as far as this node knows
       responses:
         "200":
-          description: The broker's rooms are those with messages, a server's those with people.
+          description: The broker's rooms are those with messages, a server's those with people. With --core, there is only the role.
           content:
             application/json:
               schema:
                 type: object
-                required: [role, rooms]
+                required: [role]
                 additionalProperties: false
                 properties:
                   role: {enum: [broker, server]}
@@ -298,5 +298,5 @@ components:
         reason:
           description: Missing where the request did not get as far as the chat.
           enum: [bad_request, no_web_socket, too_busy, no_server, no_broker, broker_only, no_such_room, disk_full,
-                 disk_stalled, unknown]
+                 disk_stalled, shipped_core_only, unknown]
         outcome: {enum: [not_done, unknown]}

@@ -1,14 +1,11 @@
 // A reconnecting WebSocket client, to paste into the browser's console on the chat's page.
-// It solves the exercise in the chapter "WebSockets".
 /** @param {{log?: number, after?: number}} position */
 // ANCHOR: client
 function follow(position = {}, delayMs = 300) {
-  // ANCHOR: connect
   const socket = new WebSocket(`ws://${location.host}/chat`);
   socket.onopen = () => {
     socket.send(JSON.stringify({ type: 'join', room: 'darkroom', name: 'Bob', ...position }));
   };
-  // ANCHOR_END: connect
   socket.onmessage = ({ data }) => {
     const event = JSON.parse(data);
     if (event.type === 'joined') {

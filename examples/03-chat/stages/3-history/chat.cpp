@@ -31,7 +31,7 @@ void Chat::step(const core::Now& now, const Input& input, Ready& ready) noexcept
 }
 
 // ANCHOR: serve
-/// Who was there before says up to which message it has everything. Others get the last few.
+/// A returning client resumes after its last message. A new one gets the recent history.
 void Chat::join(const Request& request, const Join& join, Ready& ready) {
   Room& room = rooms_[join.room];
   const auto last = static_cast<Number>(room.messages.size());
@@ -42,9 +42,9 @@ void Chat::join(const Request& request, const Join& join, Ready& ready) {
   on_other_people(join.room, room, ready);
 }
 
-/// Sends each reader what it lacks, whether that is old or new. Who reads slowly gets it later.
+/// Sends each reader the messages that it lacks, old or new. Slow readers catch up later.
 void Chat::serve(const std::string& name, Room& room, Ready& ready) {
-  std::set<std::string> people;  // each name once, whatever ends first of two connections
+  std::set<std::string> people;  // a user can have several connections
   for (const auto& [session, reader] : room.readers) people.insert(reader.name);
   for (auto& [session, reader] : room.readers) {
     if (slow_.contains(session)) continue;
@@ -81,7 +81,7 @@ void Chat::on_other_people(const std::string& name, Room& room, Ready& ready) {
   serve(name, room, ready);
 }
 
-// ---- What is said, as in stage 2 ----------------------------------------------------------------
+// ---- New messages -------------------------------------------------------------------------------
 
 void Chat::say(const core::Now& now, const Request& request, const Say& say, Ready& ready) {
   Room& room = rooms_[say.room];
@@ -97,7 +97,7 @@ void Chat::say(const core::Now& now, const Request& request, const Say& say, Rea
                         say.text, static_cast<std::uint32_t>(at.count())};
   if (is_new) journal_.write({message}, ready);
   journal_.hold({request, message});
-  tell_what_is_saved(ready);  // if it was said before, perhaps at once
+  tell_what_is_saved(ready);  // a retry may be durable already
 }
 
 void Chat::on_persisted(const core::Persisted& persisted, Ready& ready) {

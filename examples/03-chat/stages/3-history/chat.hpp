@@ -1,5 +1,4 @@
-// The chat's core, stage 3: a connection is a place in the room's list of messages. Old ones and
-// new ones reach it by one way, so that none falls between the two.
+// The chat, stage 3: each connection has an offset into the room's log, which one loop delivers.
 #pragma once
 
 #include <cstdint>
@@ -31,14 +30,14 @@ class Chat {
  private:
   struct Reader {
     std::string name;
-    Number next = 1;  // message that it gets
+    Number next = 1;  // the number of the next message to send
     bool knows_who_is_there = false;
   };
 
   struct Room {
-    std::vector<Message> messages;              // on disk: number 1, 2, 3 and so on
-    std::map<std::string, Number> numbers;      // by id, of those on their way there, too
-    std::map<core::SessionId, Reader> readers;  // some people have two
+    std::vector<Message> messages;              // durable; message 1 is at index 0
+    std::map<std::string, Number> numbers;      // by ID, including those being written
+    std::map<core::SessionId, Reader> readers;  // one for each connection
   };
 
   /// Waits for the disk.
@@ -63,7 +62,7 @@ class Chat {
 
   Config config_;
   std::map<std::string, Room> rooms_;
-  std::set<core::SessionId> slow_;  // they have not taken yet what they were sent
+  std::set<core::SessionId> slow_;  // their send buffers are full
   core::Journal<Protocol, Saying> journal_;
 };
 

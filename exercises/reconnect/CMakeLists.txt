@@ -1,0 +1,1 @@
+lab_harness(reconnect SOLUTION exercises/reconnect/solution)

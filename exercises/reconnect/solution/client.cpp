@@ -1,0 +1,28 @@
+#include "client.hpp"
+
+#include <algorithm>
+
+namespace club {
+
+void Client::on_open() { socket_.send_join(last_); }
+
+void Client::on_joined() {
+  backoff_ms_ = 300;
+  for (const auto& [id, text] : pending_) socket_.send_say(id, text);
+}
+
+void Client::on_message(int number) { last_ = number; }
+
+void Client::post(const std::string& id, const std::string& text) {
+  pending_[id] = text;
+  socket_.send_say(id, text);
+}
+
+void Client::on_said(const std::string& id) { pending_.erase(id); }
+
+void Client::on_close() {
+  socket_.reconnect_in(socket_.random(backoff_ms_ / 2, backoff_ms_));
+  backoff_ms_ = std::min(2 * backoff_ms_, 5000);
+}
+
+}  // namespace club

@@ -1,0 +1,33 @@
+// Bob's side of the chat. The socket makes its first connection by itself.
+#pragma once
+
+#include <map>
+#include <string>
+
+#include "web_socket.hpp"
+
+namespace club {
+
+class Client {
+ public:
+  explicit Client(WebSocket& socket) : socket_(socket) {}
+
+  void on_open();
+  /// The server has accepted the join.
+  void on_joined();
+  void on_message(int number);
+  /// Bob has typed a message, whether or not there is a connection. Its ID is unique.
+  void post(const std::string& id, const std::string& text);
+  /// The server has acknowledged this message.
+  void on_said(const std::string& id);
+  /// The connection was lost, or an attempt to connect failed.
+  void on_close();
+
+ private:
+  WebSocket& socket_;
+  int last_ = 0;
+  int backoff_ms_ = 300;
+  std::map<std::string, std::string> pending_;  // texts by ID
+};
+
+}  // namespace club

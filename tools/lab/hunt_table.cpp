@@ -110,17 +110,16 @@ std::string table_line(const std::vector<Bug>& bugs, const Bug& bug, const Hunte
 std::string table_page(const std::vector<Bug>& bugs, const std::vector<Hunted>& hunted,
                        const fs::path& folder, const std::vector<Start>& starts) {
   std::string page = fmt::format(
-      "# Known bugs, and who catches them\n"
+      "# Known bugs and the checkers that catch them\n"
       "\n"
       "Made by `./lab hunt --all --starts {0} --most-seeds {1}` on {2}.\n"
       "\n"
-      "Each bug is a diff of the shipped code, with its story. Hunts start at the seeds 0, "
-      "1,000,000, 2,000,000 and so on, as many as\n"
-      "`--starts` says, and each runs up to {1} seeds. \"Seeds needed\" are those that were run "
-      "until a checker objected, that one\n"
-      "included. A median of 1 means that more than half of the starts caught the bug with their "
-      "first seed: such a bug is loud, and\n"
-      "its worst start says more about the checkers than the median does.\n"
+      "Each bug is a diff of the shipped code, with a description. Searches "
+      "start at seed 0, 1,000,000, 2,000,000 and so on, as many as\n"
+      "`--starts` says, and each tries up to {1} seeds. \"Seeds needed\" "
+      "counts the seeds up to and including the first that fails.\n"
+      "A median of 1 means that most searches caught the bug with their "
+      "first seed; the worst search then says more about the checkers.\n"
       "\n"
       "| bug | checker that caught it | seeds needed: median | worst |\n"
       "|---|---|--:|--:|\n",

@@ -105,7 +105,7 @@ std::optional<sim::Finding> judge_history(std::vector<Deed> deeds, core::Instant
   for (const Deed& deed : deeds) writer.write(deed);
   std::ofstream(history) << writer.take();
 
-  const std::filesystem::path said = folder / "judgement.txt";
+  const std::filesystem::path said = folder / "linearize.txt";
   const int out = open(said.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0644);
   const std::string linearize = find_program(TORTURE_LINEARIZE);
   const int status = lab::run_command({linearize, history.string(), "--model", "kv"}, folder, out);

@@ -34,7 +34,7 @@ async function openEditor(tab, name, language, stepIndex = 0) {
     const report = `${host} .ex-report:not([data-state=busy])`;
     await tab.until((at) => !!document.querySelector(at), report);
     const lines = (at) => [...document.querySelectorAll(`${at} :is(p, strong, pre)`)].map((part) => part.textContent);
-    return (await tab.run(lines, report)).join('\n');
+    return (await tab.run(lines, report)).join('\n').trim();
   };
   /** The files arrive as they would from another tab. */
   const check = async (files) => {

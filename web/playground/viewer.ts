@@ -11,6 +11,9 @@ import { sceneAt } from "./scene.ts";
 import type { Actor } from "./systems/system.ts";
 import { Transport } from "./transport.ts";
 
+/** An action takes effect in the next millisecond, which must precede the end. */
+const LAST_ACTION_US = 2000;
+
 /** Makes a viewer interactive. */
 export interface Controller {
   onAction(action: Action): void;
@@ -27,6 +30,7 @@ export class Viewer {
   readonly #cluster = document.createElement("lab-cluster") as LabCluster;
   readonly #latest = element("p", { className: "pg-latest" });
   readonly #target = element("strong", {});
+  readonly #help = element("small", {});
   readonly #actions = element("div", { role: "group" });
   readonly #diagram = new Diagram(() => this.#draw());
   readonly #panels = new Panels();
@@ -49,12 +53,11 @@ export class Viewer {
       element("p", {}, "The same run on your machine: ", this.#command, ". Download ", this.#download, "."),
       this.#plan,
     );
-    const help = element("small", {}, "Select a node, client or message");
     this.element.append(
       this.header,
       this.#cluster,
       this.#latest,
-      element("div", { className: "pg-actions", hidden: !controller }, this.#target, help, this.#actions),
+      element("div", { className: "pg-actions", hidden: !controller }, this.#target, this.#help, this.#actions),
       this.transport.element,
       this.verdict,
       this.#diagram.element,
@@ -111,6 +114,8 @@ export class Viewer {
     const target = flight ? `“${flight.label}” to ${recording.name(flight.to)}` : recording.name(this.#actor);
     setText(this.#target, target);
     setAttribute(this.#actions, "aria-label", `Actions for ${target}`);
+    const isOver = now + LAST_ACTION_US > recording.end;
+    setText(this.#help, isOver ? "The run is over. Rewind to act." : "Select a node, client or message");
     const hadFocus = this.#actions.contains(document.activeElement);
     keep(
       this.#actions,
@@ -119,7 +124,7 @@ export class Viewer {
       () => button("", () => {}),
       (one, [, action]) => {
         setText(one, action.label);
-        one.disabled = now + 2000 > recording.end;
+        one.disabled = isOver;
         one.onclick = () => controller.onAction(action);
       },
     );

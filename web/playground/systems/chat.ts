@@ -99,8 +99,8 @@ function caption({ type, text, messages, command }: Data): Caption {
   const said = text ?? messages?.[0]?.text ?? command?.text;
   if (said !== undefined) return [clip(said), "accent"];
   if (type === "refused") return ["rejected", "bad"];
-  if (type === "said" || type === "joined") return [type === "said" ? "ack" : type, "good"];
-  return [words(type), type === "join" ? "warning" : "quiet"];
+  if (type === "joined") return [type, "good"];
+  return [type === "said" ? "ack" : words(type), type === "join" ? "warning" : "quiet"];
 }
 
 /** The work of a plan line. */

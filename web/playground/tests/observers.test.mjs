@@ -24,8 +24,15 @@ for (const [system, stage] of [
       const scenes = [0.2, 0.5, 1].map((part) => sceneAt(recording, part * UNTIL));
       const labels = recording.flights.map(({ label }) => label);
       assert.ok(recording.notes.length > 20);
-      assert.equal(/.{0,60}(undefined|NaN|\[object).{0,60}/.exec(JSON.stringify([recording.notes, scenes, labels])), null);
-      assert.deepEqual(recording.notes.filter(({ tone, fact }) => tone === 'bad' && fact), [], `seed ${seed}`);
+      assert.equal(
+        /.{0,60}(undefined|NaN|\[object).{0,60}/.exec(JSON.stringify([recording.notes, scenes, labels])),
+        null,
+      );
+      assert.deepEqual(
+        recording.notes.filter(({ tone, fact }) => tone === 'bad' && fact),
+        [],
+        `seed ${seed}`,
+      );
     }
   });
 }

@@ -8,7 +8,7 @@ lab_embed(store_http page/page.js page_files.hpp store::page_js)
 lab_embed(store_http page/view.js page_files.hpp store::view_js)
 
 # The node around any core.
-add_library(store_any_node STATIC any_node.cpp)
+add_library(store_any_node STATIC any_node.cpp observed_store.cpp)
 target_compile_options(store_any_node PRIVATE ${LAB_WARNINGS})
 target_link_libraries(store_any_node PUBLIC store_any store_http)
 

@@ -1,5 +1,4 @@
-// A node of the store when its core may be any: AnyStore::use() has said which. Its HTTP is that of
-// http.hpp, but for the live page: nobody can look into such a core.
+// A store node around the core that AnyStore::use() has selected. It serves the routes of http.hpp.
 #pragma once
 
 #include "messages.hpp"

@@ -7,6 +7,7 @@
 #include "api/answer.hpp"
 #include "api/request.hpp"
 #include "core/overloaded.hpp"
+#include "inspect.hpp"
 #include "messages_wire.hpp"
 #include "net/json_object.hpp"
 #include "net/text.hpp"
@@ -20,10 +21,6 @@ namespace {
 
 using Places = net::PathParameters;  // the key
 using net::HttpRequest;
-
-std::unexpected<net::HttpResponse> bad_request(std::string_view detail) {
-  return std::unexpected(api::not_done(400, api::reason::bad_request, detail));
-}
 
 // ---- Keys ---------------------------------------------------------------------------------------
 
@@ -73,81 +70,6 @@ Asking ask_get(const ToldStore&, const Places& places, const HttpRequest& reques
 }
 
 // ---- What a node knows --------------------------------------------------------------------------
-
-std::string_view name_of(Role role) {
-  switch (role) {
-    case Role::follower:
-      return "follower";
-    case Role::candidate:
-      return "candidate";
-    case Role::leader:
-      return "leader";
-  }
-  return "";
-}
-
-std::string cluster_json(const ToldStore& core) {
-  net::ObjectText out;
-  out.number("id", core.config().self.value).text("role", name_of(core.role()));
-  out.number("epoch", core.epoch());
-  if (core.leader() != core::NodeId{}) out.number("leader", core.leader().value);
-  out.json("founded", core.is_founded() ? "true" : "false");
-  out.json("hears_majority", core.hears_majority() ? "true" : "false");
-  out.number("keys", core.copies().size());
-  const auto member = [&](const core::Peer& peer) {
-    return net::ObjectText()
-        .number("id", peer.id.value)
-        .text("address", peer.address)
-        .json("heard", core.hears(peer.id) ? "true" : "false")
-        .json("same_copies", core.has_same_copies(peer.id) ? "true" : "false")
-        .take();
-  };
-  return out.json("members", net::array_text(core.config().members, member)).take();
-}
-
-Asking look_at_cluster(const ToldStore& core, const Places&, const HttpRequest& request) {
-  if (const auto none = api::no_query_in(request); !none) return bad_request(none.error());
-  return std::unexpected(net::json_response(200, cluster_json(core) + "\n"));
-}
-
-/// What this node knows of the others' versions of the key.
-std::string others_json(const ToldStore& core, const std::string& key) {
-  std::vector<std::string> known;
-  for (const core::Peer& member : core.config().members) {
-    const auto version = core.version_at(member.id, key);
-    if (member.id == core.config().self || !version) continue;
-    known.push_back(
-        net::ObjectText().number("id", member.id.value).text("version", to_text(*version)).take());
-  }
-  return net::array_text(known, [](const std::string& one) { return one; });
-}
-
-/// A page of them, so that no answer is large.
-Asking look_at_copies(const ToldStore& core, const Places&, const HttpRequest& request) {
-  constexpr std::size_t most = 100;
-  constexpr std::array<std::string_view, 1> known = {"after"};
-  const auto given = net::query_in(request.query, known);
-  if (!given) return bad_request(given.error());
-  const auto named = given->find("after");
-  const auto after =
-      api::key_in(named == given->end() ? std::string() : named->second, Config{}.max_key_bytes);
-  if (!after) return bad_request(after.error());
-  const auto& copies = core.copies();
-  auto next = copies.upper_bound(*after);  // without one all: no key is empty
-  std::vector<std::string> page;
-  for (; next != copies.end() && page.size() < most; ++next) {
-    page.push_back(net::ObjectText()
-                       .text("key", next->first)
-                       .text("version", to_text(next->second.version))
-                       .json("deleted", next->second.value ? "false" : "true")
-                       .json("others", others_json(core, next->first))
-                       .take());
-  }
-  net::ObjectText out;
-  out.json("copies", net::array_text(page, [](const std::string& one) { return one; }));
-  out.json("more", next == copies.end() ? "false" : "true");
-  return std::unexpected(net::json_response(200, out.take() + "\n"));
-}
 
 Asking describe_http(const ToldStore&, const Places&, const HttpRequest& request) {
   if (const auto none = api::no_query_in(request); !none) return bad_request(none.error());
@@ -249,8 +171,8 @@ Api::Api() {
   routes_.add("PUT", "/kv/{key}", ask_put);
   routes_.add("GET", "/kv/{key}", ask_get);
   routes_.add("DELETE", "/kv/{key}", ask_delete);
-  routes_.add("GET", "/cluster", look_at_cluster);
-  routes_.add("GET", "/copies", look_at_copies);
+  routes_.add("GET", "/cluster", look_at_cluster<ToldStore>);
+  routes_.add("GET", "/copies", look_at_copies<ToldStore>);
   routes_.add("GET", "/openapi.yaml", describe_http);
   for (const char* file : {"/", "/page.css", "/page.js", "/view.js"}) {
     routes_.add("GET", file, show_page);

@@ -1,0 +1,128 @@
+#include "observed_store.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <variant>
+
+#include "net/program.hpp"
+
+namespace store {
+
+ObservedStore::ObservedStore(const Config& config, std::uint64_t seed)
+    : AnyStore(config, seed), config_(config) {}
+
+void ObservedStore::step(const core::Now& now, const Input& input, Ready& ready) noexcept {
+  now_ = now.mono;
+  if (const auto line = catch_up_.see(now_, input)) net::log_info(*line);
+  const std::size_t first_message = ready.messages.size();
+  const std::size_t first_write = ready.writes.size();
+  AnyStore::step(now, input, ready);
+  if (const auto* start = std::get_if<core::Start<Protocol>>(&input)) {
+    on_start(start->recovered, ready);
+  } else if (const auto* received = std::get_if<core::Receive<Protocol>>(&input)) {
+    on_receive(received->from, received->message);
+  } else if (const auto* persisted = std::get_if<core::Persisted>(&input)) {
+    while (persisted->lane == core::Lane::control && !writing_.empty() &&
+           writing_.front().seq <= persisted->seq) {
+      for (const Record& record : writing_.front().records) on_durable(record);
+      writing_.pop_front();
+    }
+  }
+  for (std::size_t i = first_write; i < ready.writes.size(); ++i) {
+    if (ready.writes[i].lane == core::Lane::control) writing_.push_back(ready.writes[i]);
+  }
+  for (std::size_t i = first_message; i < ready.messages.size(); ++i) {
+    on_send(ready.messages[i].message);
+  }
+}
+
+/// The first two stages send no heartbeats. A core without peers leads itself, and one without a
+/// timer for heartbeats has a fixed leader, the highest ID.
+void ObservedStore::on_start(const core::Recovered<Protocol>& recovered, const Ready& ready) {
+  for (const Record& record : recovered.snapshot) on_durable(record);
+  for (const core::Write<Protocol>& write : recovered.log) {
+    for (const Record& record : write.records) on_durable(record);
+  }
+  const bool is_alone = !ready.peers || ready.peers->empty();
+  if (!is_alone && next_timeout()) return;
+  heartbeat_.leader = is_alone ? config_.self : config_.members.back().id;
+  heartbeat_.hears_majority = true;
+}
+
+void ObservedStore::on_durable(const Record& record) {
+  const Entry* entry = std::get_if<Entry>(&record);
+  if (entry == nullptr) return;
+  const auto [own, is_new] = copies_.try_emplace(entry->key);
+  if (!is_new && entry->version < own->second.version) return;
+  if (!is_new) fingerprint_ ^= fingerprint_of(own->second);
+  own->second = {entry->key, entry->version, {}};
+  if (entry->value) own->second.value.emplace();
+  fingerprint_ ^= fingerprint_of(own->second);
+}
+
+void ObservedStore::on_receive(core::NodeId from, const Message& message) {
+  Peer& peer = peers_[from];
+  peer.heard_at = now_;
+  const auto has = [&](const std::string& key, const Version& version) {
+    Version& known = peer.versions[key];
+    known = std::max(known, version);
+  };
+  if (const auto* heartbeat = std::get_if<Heartbeat>(&message)) {
+    peer.fingerprint = heartbeat->copies;
+  } else if (const auto* replicate = std::get_if<Replicate>(&message)) {
+    has(replicate->entry.key, replicate->entry.version);
+  } else if (const auto* compare = std::get_if<Compare>(&message)) {
+    for (const auto& [key, version] : compare->versions) has(key, version);
+  } else if (const auto* ack = std::get_if<Has>(&message); ack && keys_.contains(ack->number)) {
+    has(keys_.at(ack->number), ack->version);
+  }
+}
+
+void ObservedStore::on_send(const Message& message) {
+  if (const auto* replicate = std::get_if<Replicate>(&message)) {
+    keys_[replicate->number] = replicate->entry.key;
+    if (keys_.size() > config_.max_waiting) keys_.erase(keys_.begin());
+  }
+  const auto* heartbeat = std::get_if<Heartbeat>(&message);
+  if (heartbeat == nullptr) return;
+  if (heartbeat->leader != leader() && heartbeat->leader != core::NodeId{}) {
+    const std::string follows = "follows node " + std::to_string(heartbeat->leader.value);
+    net::log_info("epoch " + std::to_string(heartbeat->epoch) + "  " +
+                  (heartbeat->leader == config_.self ? "leads" : follows));
+  }
+  heartbeat_ = *heartbeat;
+}
+
+bool ObservedStore::hears(core::NodeId node) const {
+  const auto peer = peers_.find(node);
+  if (peer == peers_.end()) return node == config_.self;
+  return now_ - peer->second.heard_at < std::chrono::milliseconds(config_.silence_ms);
+}
+
+bool ObservedStore::has_same_fingerprint(const Peer& peer) const {
+  return peer.fingerprint != 0 && peer.fingerprint == heartbeat_.copies;
+}
+
+/// Without a fingerprint, the replicas count as equal unless a message has shown a difference.
+bool ObservedStore::has_same_copies(core::NodeId node) const {
+  const auto peer = peers_.find(node);
+  if (peer == peers_.end()) return node == config_.self;
+  if (peer->second.fingerprint != 0 || heartbeat_.copies != 0) {
+    return has_same_fingerprint(peer->second);
+  }
+  return std::ranges::all_of(peer->second.versions, [&](const auto& known) {
+    const auto own = copies_.find(known.first);
+    return own != copies_.end() && own->second.version == known.second;
+  });
+}
+
+std::optional<Version> ObservedStore::version_at(core::NodeId node, const std::string& key) const {
+  const auto peer = peers_.find(node);
+  if (peer == peers_.end() || !hears(node)) return std::nullopt;
+  const auto own = copies_.find(key);
+  if (own != copies_.end() && has_same_fingerprint(peer->second)) return own->second.version;
+  const auto known = peer->second.versions.find(key);
+  return known == peer->second.versions.end() ? std::nullopt : std::optional(known->second);
+}
+
+}  // namespace store

@@ -7,14 +7,14 @@ namespace store {
 core::Violation Store::check_invariants(bool full) const {
   if (last_number_ == 0) return {};
   if (role_ != Role::candidate && !promises_.empty())
-    return "promises are counted without an election";
-  if (role_ == Role::leader && leader_ != config_.self) return "a leader follows another";
+    return "it holds votes but is not a candidate";
+  if (role_ == Role::leader && leader_ != config_.self) return "it leads but follows another node";
   const bool is_own_epoch =
       epoch_ % config_.members.size() == config_.self.value % config_.members.size();
-  if (role_ != Role::follower && !is_own_epoch) return "it leads in an epoch that is another's";
-  if (operations_.size() > config_.max_waiting) return "too many wait";
+  if (role_ != Role::follower && !is_own_epoch) return "its epoch belongs to another node";
+  if (operations_.size() > config_.max_waiting) return "too many requests are pending";
   if (journal_.held().empty() && unsaved_bytes_ > 0) {
-    return "nothing is being written, and weighs something";
+    return "unsaved_bytes_ is positive but no write is pending";
   }
   if (const core::Violation violation = journal_.check()) return violation;
   if (!full) return {};
@@ -24,8 +24,8 @@ core::Violation Store::check_invariants(bool full) const {
     bytes += size_of(entry);
     fingerprint ^= fingerprint_of(entry);
   }
-  if (bytes != stored_bytes_) return "the copies weigh something else";
-  if (fingerprint != fingerprint_) return "the fingerprint is not that of the copies";
+  if (bytes != stored_bytes_) return "stored_bytes_ does not match the entries";
+  if (fingerprint != fingerprint_) return "fingerprint_ does not match the entries";
   return {};
 }
 

@@ -1,4 +1,4 @@
-"""The store's first stage, which the book prints in Python and TypeScript, runs in the simulator."""
+"""The store's stages in Python and TypeScript run from their own folders."""
 
 import subprocess
 import sys
@@ -9,13 +9,32 @@ from test_other_clients import find_node
 from test_store import EXAMPLE
 
 
-class FirstStage(unittest.TestCase):
-    def test_it_keeps_all_promises_on_one_node_and_breaks_one_on_three(self):
-        for interpreter, name in ((sys.executable, "store.py"), (find_node(), "store.ts")):
-            core = f"'{interpreter}' '{EXAMPLE}/stages/1-one-node/{name}'"
-            simulator = [BUILD / "examples/02-store/store_promises", "sim", "--core", core, "--seeds", "0..5"]
-            for nodes, status, verdict in ((1, 0, "promises kept: 5 of 5"), (3, 1, "broken  values-as-written")):
-                with self.subTest(name, nodes=nodes):
-                    done = subprocess.run([*simulator, "--set", f"nodes={nodes}"], capture_output=True, text=True)
-                    self.assertEqual(done.returncode, status, done.stdout + done.stderr)
-                    self.assertIn(verdict, done.stdout)
+def cores(stage):
+    return [f"'{interpreter}' '{EXAMPLE}/stages/{stage}/{name}'"
+            for interpreter, name in ((sys.executable, "store.py"), (find_node(), "store.ts"))]
+
+
+class Stages(unittest.TestCase):
+    def expect(self, stage, verdict, *flags):
+        for core in cores(stage):
+            with self.subTest(core, flags=flags):
+                done = subprocess.run([BUILD / "examples/02-store/store_promises", "sim", "--core", core, *flags],
+                                      capture_output=True, text=True)
+                self.assertEqual(done.returncode, int("broken" in verdict), done.stdout + done.stderr)
+                self.assertIn(verdict, done.stdout)
+
+    def test_the_first_keeps_all_promises_on_one_node_and_breaks_one_on_three(self):
+        self.expect("1-one-node", "promises kept: 5 of 5", "--seeds", "0..5", "--set", "nodes=1")
+        self.expect("1-one-node", "broken  values-as-written", "--seeds", "0..5", "--set", "nodes=3")
+
+    def test_the_scripted_scenarios_tell_the_later_ones_apart(self):
+        self.expect("2-copies", "kept    values-as-written\nbroken  never-older", "--seeds", "8..8")
+        self.expect("3-bully", "broken  values-as-written", "--seeds", "1..1")
+        self.expect("3-epochs", "promises kept: 5 of 5", "--seeds", "1..1")
+        self.expect("3-epochs", "broken  never-older", "--seeds", "8..8")
+        self.expect("4-quorum", "promises kept: 5 of 5", "--seeds", "0..10")
+
+    def test_with_an_argument_a_stage_prints_how_to_run_it(self):
+        for core in cores("4-quorum"):
+            said = subprocess.check_output(f"{core} --help", shell=True, text=True, stdin=subprocess.DEVNULL)
+            self.assertEqual(said.count("./lab up store --core"), 1, said)

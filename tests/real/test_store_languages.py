@@ -6,7 +6,7 @@ import unittest
 
 import test_store
 import test_store_operations
-from realtest import BUILD
+from realtest import BUILD, wait_for
 from test_other_clients import find_node
 
 PYTHON = f"'{sys.executable}' -B '{test_store.EXAMPLE}/node.py'"
@@ -26,13 +26,37 @@ class InTypeScript(test_store.Copies, test_store_operations.Procedures):
         super().setUp()
 
 
+class Dashboard(test_store.StoreTest):
+    flags = ("--core", f"'{sys.executable}' -B '{test_store.EXAMPLE}/stages/3-epochs/store.py'")
+
+    def test_it_shows_the_replicas_of_a_core_that_reports_nothing(self):
+        version = self.nodes[3].put_until_done("alps", "lake.jpg", "?level=all")
+        self.assertIn(b"<lab-copies", self.nodes[3].ask("GET", "/")[2])
+        others = [{"id": 1, "version": version}, {"id": 2, "version": version}]
+        self.assertEqual(self.nodes[3].ask_json("GET", "/copies")["copies"],
+                         [{"key": "alps", "version": version, "deleted": False, "others": others}])
+        self.kill(1)
+        wait_for(lambda: [one["heard"] for one in self.nodes[3].cluster()["members"]] == [False, True, True],
+                 "node 1 to be unreachable")
+
+
+class FixedLeader(test_store.StoreTest):
+    flags = ("--core", f"'{sys.executable}' -B '{test_store.EXAMPLE}/stages/2-copies/store.py'")
+
+    def test_a_stage_without_heartbeats_is_led_by_the_highest_id(self):
+        self.assertEqual([node.cluster()["role"] for node in self.nodes.values()], ["follower", "follower", "leader"])
+        self.assertEqual(self.nodes[1].put("alps", "lake.jpg"), "no_leader")
+        self.nodes[3].put_until_done("alps", "lake.jpg", "?level=all")
+        self.assertEqual(self.nodes[1].get("alps"), b"lake.jpg")
+
+
 class InTheSimulator(unittest.TestCase):
     def test_they_keep_all_promises(self):
         for core in (PYTHON, typescript()):
             with self.subTest(core):
                 simulator = BUILD / "examples/02-store/store_promises"
                 done = subprocess.run(
-                    [simulator, "sim", "--core", core, "--seeds", "0..5"],
+                    [simulator, "sim", "--core", core, "--seeds", "0..16"],  # the scripts, then six random seeds
                     capture_output=True,
                     text=True,
                     check=False,

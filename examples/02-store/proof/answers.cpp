@@ -73,13 +73,13 @@ Wrong Answers::see_value(const std::string& key, const Version& version,
                          const std::optional<core::Bytes>& value) {
   const auto [known, is_new] = values_.try_emplace({key, version}, value);
   const std::string name = key + " " + to_text(version);
-  if (known->second != value) return name + " was told to have two values";
+  if (known->second != value) return name + " was returned with two different values";
   const auto wrote_it = [&](const Call& call) {
     const Put* put = std::get_if<Put>(&call.command);
     return put != nullptr && put->key == key && put->value == value;
   };
   if (!is_new || !value || std::ranges::any_of(calls_, wrote_it)) return {};
-  return name + " has a value that nobody wrote";
+  return name + " has a value that no client wrote";
 }
 
 Wrong Answers::outcome(sim::ClientId client, const Learned& learned) {
@@ -90,8 +90,8 @@ Wrong Answers::outcome(sim::ClientId client, const Learned& learned) {
   if (!version) return {};
   Version& newest = known[key];
   if (*version < newest) {
-    return "client " + std::to_string(client.value) + " knew " + key + " " + to_text(newest) +
-           " and was given " + to_text(*version);
+    return "client " + std::to_string(client.value) + " had seen " + key + " " + to_text(newest) +
+           " and then got " + to_text(*version);
   }
   newest = *version;
   return {};
@@ -120,9 +120,9 @@ Wrong Answers::not_linearizable() const {
   const check::Result result = check::check_linearizable<check::Register>(history());
   if (result.verdict == check::Verdict::linearizable) return {};
   if (result.verdict == check::Verdict::undecided) {
-    return "whether what clients saw of " + result.key + " can be is undecided";
+    return "the history of " + result.key + " is too complex to check";
   }
-  return "no order of what clients did to " + result.key + " explains what they saw";
+  return "no order of the requests for " + result.key + " explains their replies";
 }
 
 void Answers::add_to(core::Digest& digest) const {

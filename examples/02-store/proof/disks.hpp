@@ -1,5 +1,4 @@
-// What each node has on disk, as far as the outside sees it: by what it wrote, and what the disk
-// said was there.
+// What each node has on disk, as seen from outside: its writes, and which of them are durable.
 #pragma once
 
 #include <cstdint>
@@ -8,6 +7,7 @@
 #include <optional>
 #include <span>
 #include <string>
+#include <vector>
 
 #include "core/contract.hpp"
 #include "core/digest.hpp"
@@ -15,11 +15,23 @@
 
 namespace store {
 
+/// The snapshot's records, then the log's.
+std::vector<Record> records_in(const core::Recovered<Protocol>& recovered);
+
 class Disks {
  public:
-  void start(core::NodeId node, const core::Recovered<Protocol>& recovered);
+  /// Says what the node had persisted and has not recovered, unless its disk was replaced.
+  std::optional<std::string> start(core::NodeId node, const core::Recovered<Protocol>& recovered);
   void write(core::NodeId node, const core::Write<Protocol>& write);
-  void persisted(core::NodeId node, const core::Persisted& persisted);
+  /// Returns the records that have become durable.
+  std::vector<Record> persisted(core::NodeId node, const core::Persisted& persisted);
+
+  /// The node's highest version of the key; 0.0 if it has none.
+  Entry entry(core::NodeId node, const std::string& key) const;
+  /// The highest in any of the node's records.
+  Epoch epoch(core::NodeId node) const { return disks_.at(node).epoch; }
+  /// Whether the node's disk was emptied after the cluster formed, which ends its membership.
+  bool is_lost(core::NodeId node) const { return disks_.at(node).is_lost; }
 
   /// On how many disks the key has this version, or a newer one.
   std::uint64_t count(const std::string& key, const Version& version) const;
@@ -33,16 +45,17 @@ class Disks {
   void add_to(core::Digest& digest) const;
 
  private:
-  using Versions = std::map<std::string, Version>;
-
   struct Disk {
-    Versions versions;
+    std::map<std::string, Entry> entries;
+    Epoch epoch = 0;
     bool is_founded = false;
-    bool is_lost = false;  // emptied since there was a cluster: what it is given now does not count
+    bool is_lost = false;  // then what it is given does not count
     std::deque<core::Write<Protocol>> writing;
   };
 
   static void take(Disk& disk, const Record& record);
+  /// An entry of `disk` that is newer than the node's. May be null.
+  const Entry* newer_in(const Disk& disk, core::NodeId node) const;
 
   std::map<core::NodeId, Disk> disks_;
 };

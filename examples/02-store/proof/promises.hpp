@@ -13,7 +13,7 @@
 #include <vector>
 
 #include "answers.hpp"
-#include "disks.hpp"
+#include "rules.hpp"
 #include "sim/promises.hpp"
 
 namespace store {
@@ -27,20 +27,24 @@ enum class Guarantee : std::uint8_t {
 };
 
 inline constexpr std::array<sim::Promise, 5> all_promises = {{
-    {"values-as-written", "A read gives what somebody wrote, and a version stands for one write."},
+    {"values-as-written",
+     "A read returns a value that was written, and a version identifies exactly one write."},
     {"never-older",
-     "Who has written or read a key is given nothing older afterwards, or is told that it is "
-     "lost."},
+     "A client that has written or read a version never sees an older one; if that version is "
+     "lost, it gets an error."},
     {"on-enough-disks",
-     "What a client is told is on as many disks as the level says: one, a majority, or all."},
+     "An acknowledged or returned version is on as many disks as the level requires: one, a "
+     "majority, or all."},
     {"linearizable",
-     "At the levels quorum and all the store answers as if there were one copy of each key, and "
-     "one request at a time."},
-    {"copies-agree",
-     "Soon after faults have ended all nodes have the same copies, and writes are served again."},
+     "At quorum and all, the store behaves like a single replica that handles one request at a "
+     "time."},
+    {"copies-agree", "Soon after faults end, all replicas converge and writes succeed again."},
 }};
 
 struct Options;
+
+/// The sentence for a violation of Rule::write_availability.
+std::string unserved_client(sim::ClientId client);
 
 class Promises final : public sim::Promises<Protocol, ClientProtocol, Guarantee, all_promises> {
  public:
@@ -62,7 +66,7 @@ class Promises final : public sim::Promises<Protocol, ClientProtocol, Guarantee,
     healed_ = {healed.begin(), healed.end()};
   }
   /// Nodes that know disks need all others before there is a cluster.
-  bool needs_all() const override { return know_disks_ && disks_.founded() <= nodes_ / 2; }
+  bool needs_all() const override { return know_disks_ && rules_.disks().founded() <= nodes_ / 2; }
   void on_overdue() override;
   void at_end() override;
 
@@ -71,25 +75,17 @@ class Promises final : public sim::Promises<Protocol, ClientProtocol, Guarantee,
   void add_to(core::Digest& digest) const override;
 
  private:
-  /// A request that a node has not answered yet.
-  struct Open {
-    std::string key;
-    Level level = Level::quorum;
-  };
-
-  void see_reply(core::NodeId node, const core::Reply<Protocol>& reply);
-  std::uint64_t disks_needed(Level level) const;
+  void report(Rule rule, const std::optional<std::string>& what);
+  void report_violations();
 
   std::uint64_t nodes_;
   bool know_disks_ = false;
   Answers answers_;
-  Disks disks_;
-  std::map<std::pair<core::SessionId, core::RequestId>, Open> open_;
+  Rules rules_;
   std::vector<core::NodeId> healed_;
   std::set<std::pair<sim::ClientId, std::uint64_t>>
       fresh_;  // work of the liveness phase to be done
 
-  std::set<Epoch> epochs_;  // in which something was written
   std::uint64_t repaired_ = 0;
   std::uint64_t forwarded_ = 0;
   std::uint64_t snapshots_ = 0;

@@ -2,9 +2,11 @@
 #include <chrono>
 
 #include "client_wire.hpp"
+#include "narrator.hpp"
 #include "promises.hpp"
 #include "sim/main.hpp"
 #include "store.hpp"
+#include "system/narrate.hpp"
 #include "work.hpp"
 
 namespace store {
@@ -21,6 +23,8 @@ struct System : Workload {
   /// on a cluster that is mostly up. That exposes a write that takes effect twice.
   static Options draw_options(core::Prng& prng) {
     Options options = Workload::draw_options(prng);
+    options.lasting_one_way = prng.below(4) == 0 ? 1 : 0;
+    options.small_limits = prng.below(4) == 0 ? 1 : 0;
     if (prng.below(4) != 0) return options;
     options.keys = 1;
     options.one_percent = options.delete_percent = 0;
@@ -44,5 +48,6 @@ struct System : Workload {
 int main(int argc, char** argv) {
   sim::Program program = sim::program_of<store::System>();
   program.promises.assign(store::all_promises.begin(), store::all_promises.end());
+  program.narrate = sys::narrate<store::System, store::Narrator>;
   return sim::run_program(program, argc, argv);
 }

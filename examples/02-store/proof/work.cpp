@@ -56,6 +56,8 @@ Options Workload::draw_options(core::Prng& prng) {
   if (is_restless) options.short_cuts = draw(prng, 10, 60);
   const bool has_power_cuts = prng.below(2) == 0;
   if (has_power_cuts) options.power_cuts = draw(prng, 10, 60);
+  options.empty_percent = draw(prng, 0, 10);
+  options.late_messages = prng.below(4) == 0 ? 1 : 0;
   return options;
 }
 
@@ -73,6 +75,8 @@ sim::Cluster Workload::cluster(const Options& options) {
   cluster.heal_all = options.heal_all != 0;
   cluster.short_cuts = options.short_cuts;
   cluster.power_cuts = options.power_cuts;
+  cluster.late_messages = options.late_messages != 0;
+  cluster.lasting_one_way = options.lasting_one_way != 0;
   return cluster;
 }
 
@@ -98,6 +102,10 @@ Config Workload::config(const Options& options, core::NodeId node, const sim::Se
   config.max_piece_keys = options.piece_keys;
   config.max_piece_bytes = options.piece_bytes;
   config.snapshot_bytes = options.snapshot_bytes;
+  if (options.small_limits != 0) {
+    config.max_value_bytes = 2'000;
+    config.max_unsaved_bytes = 500;
+  }
   return config;
 }
 
@@ -116,6 +124,7 @@ Asked Workload::draw_work(const Options& options, sim::ClientId, core::Prng& prn
   const Level level = draw_level(options, prng);
   if (prng.chance({options.read_percent, 100})) return {number, Get{key, level}};
   if (prng.chance({options.delete_percent, 100})) return {number, Delete{key, level}};
+  if (number % 100 < options.empty_percent) return {number, Put{key, {}, level}};
   return {number, Put{key, draw_value(number, prng), level}};
 }
 
@@ -125,7 +134,7 @@ std::optional<Asked> Workload::fresh_work(const Options& options, sim::ClientId 
   if (number >= 4) return {};
   const std::uint64_t work = first_fresh_number + std::uint64_t{10} * id.value + number;
   const std::string key = key_name((id.value + number / 2) % options.keys);
-  if (number % 2 == 1) return Asked{work, Get{key}};
+  if (number % 2 == 1 && options.read_percent > 0) return Asked{work, Get{key}};
   return Asked{work, Put{key, core::Bytes(std::to_string(work))}};
 }
 

@@ -17,7 +17,7 @@ struct Options {
   std::uint32_t nodes = 3;
   std::uint32_t clients = 3;
   std::uint32_t keys = 2;
-  std::uint32_t read_percent = 50;    // of the work
+  std::uint32_t read_percent = 50;    // of the work; 0: no reads after the heal either
   std::uint32_t delete_percent = 10;  // of the writes
   std::uint32_t one_percent = 30;     // of the work is asked at level one
   std::uint32_t all_percent = 10;     // and so much at level all
@@ -29,9 +29,13 @@ struct Options {
   std::uint32_t piece_keys = 10;
   std::uint32_t piece_bytes = 2'000;
   std::uint32_t snapshot_bytes = 2'000;
-  std::uint32_t heal_all = 0;    // 1: in the end all nodes are whole, not a majority alone
-  std::uint32_t short_cuts = 0;  // so many at most: see lib/sim
-  std::uint32_t power_cuts = 0;  // the same
+  std::uint32_t heal_all = 0;       // 1: in the end all nodes are whole, not a majority alone
+  std::uint32_t short_cuts = 0;     // so many at most: see lib/sim
+  std::uint32_t power_cuts = 0;     // the same
+  std::uint32_t empty_percent = 0;  // of the puts have an empty value
+  std::uint32_t late_messages = 0;  // 1: yes; sim::Cluster explains these two
+  std::uint32_t lasting_one_way = 0;
+  std::uint32_t small_limits = 0;  // 1: values and the disk's backlog reach their limits
 };
 
 constexpr auto describe(wire::Type<Options>) {
@@ -52,7 +56,11 @@ constexpr auto describe(wire::Type<Options>) {
                            wire::field<15>("snapshot_bytes", &Options::snapshot_bytes),
                            wire::field<16>("heal_all", &Options::heal_all),
                            wire::field<17>("short_cuts", &Options::short_cuts),
-                           wire::field<18>("power_cuts", &Options::power_cuts));
+                           wire::field<18>("power_cuts", &Options::power_cuts),
+                           wire::field<19>("empty_percent", &Options::empty_percent),
+                           wire::field<20>("late_messages", &Options::late_messages),
+                           wire::field<21>("lasting_one_way", &Options::lasting_one_way),
+                           wire::field<22>("small_limits", &Options::small_limits));
 }
 
 /// "key-0" and so on: the keys that clients write and read.

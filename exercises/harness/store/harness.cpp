@@ -1,8 +1,6 @@
 // Checks one promise that a small store can keep, and then those of the shipped store.
 #include "harness.hpp"
 
-#include <algorithm>
-#include <iterator>
 #include <optional>
 #include <set>
 #include <span>
@@ -10,25 +8,20 @@
 #include <vector>
 
 #include "client_wire.hpp"
+#include "narrator.hpp"
 #include "promises.hpp"
+#include "scripts.hpp"
 #include "sim/main.hpp"
 #include "system.hpp"
+#include "system/narrate.hpp"
 #include "work.hpp"
 
 namespace store {
 
 namespace {
 
-constexpr sim::Promise served = {
-    "writes-served", "Soon after faults have ended, the nodes that are left serve writes again."};
-
-constexpr std::uint32_t most_promises = 1 + all_promises.size();
-std::uint32_t judged_promises = most_promises;
-
-bool is_judged(const sim::Finding& finding) {
-  return std::ranges::count(std::span(all_promises).first(judged_promises - 1), finding.checker,
-                            &sim::Promise::name) > 0;
-}
+constexpr sim::Promise served = {"writes-served",
+                                 "Soon after faults end, the remaining nodes serve writes again."};
 
 class Judge final : public Checker<AnyStore> {
  public:
@@ -45,19 +38,20 @@ class Judge final : public Checker<AnyStore> {
   }
   /// Only who promises equal copies is given the time to make them equal.
   std::optional<std::string> unserved() const override {
-    if (fresh_.empty()) return judged_promises == most_promises ? Base::unserved() : std::nullopt;
-    return "client " + std::to_string(fresh_.begin()->first.value) +
-           " asks again and again, and nobody serves it";
+    if (fresh_.empty()) return Base::unserved();
+    return unserved_client(fresh_.begin()->first);
   }
   void on_overdue(core::Instant at) override {
-    if (!fresh_.empty()) unserved_ = {{std::string(served.name), *unserved()}};
+    if (!fresh_.empty()) {
+      const std::string what = unserved_client(fresh_.begin()->first);
+      unserved_ = {{std::string(served.name), violation_of(Rule::write_availability, what)}};
+    }
     Base::on_overdue(at);
   }
 
   /// What the shipped store promises comes first: it was found earlier.
   std::span<const sim::Finding> noted() const override {
-    noted_.clear();
-    std::ranges::copy_if(Base::noted(), std::back_inserter(noted_), is_judged);
+    noted_.assign(Base::noted().begin(), Base::noted().end());
     noted_.insert(noted_.end(), unserved_.begin(), unserved_.end());
     return noted_;
   }
@@ -74,13 +68,14 @@ struct System : Workload {
 };
 
 sim::Program judge(std::uint32_t judged, std::string flags) {
-  judged_promises = judged;
+  Promises::judge(judged - 1);
   sim::Program program = sim::program_of<System>();
   program.promises = {served};
   program.promises.insert(program.promises.end(), all_promises.begin(),
                           all_promises.begin() + static_cast<int>(judged - 1));
   program.flags = std::move(flags);
-  return program;
+  program.narrate = sys::narrate<System, Narrator>;
+  return with_scripts(program);
 }
 
 }  // namespace
@@ -88,6 +83,6 @@ sim::Program judge(std::uint32_t judged, std::string flags) {
 }  // namespace store
 
 exercise::Harness exercise::harness() {
-  return {store::most_promises, store::judge, sys::use_process<store::Definition>,
+  return {1 + store::all_promises.size(), store::judge, sys::use_process<store::Definition>,
           sys::answer_lines<store::Definition>};
 }

@@ -1,71 +1,46 @@
-// Stage 1 in TypeScript: one node. Its host writes a line of JSON for each thing that happens, and
-// gets one back that says what to do (src/reference/any-language.md). Node 24 runs it as it stands.
-import { createInterface } from "node:readline";
+// Stage 1: one node. It keeps each key's value, and acknowledges a write once that is on its disk.
+import type { DiskRecord, Entry, Request } from "./store_support.ts";
+import { NEVER, Node, serve } from "./store_support.ts";
 
-type Json = Record<string, any>;
-type Entry = { key: string; value?: string; version: Json }; // no value: it was deleted
-
-const replyTo = ({ session, request }: Json, result: Json): Json => ({ session, request, result });
-
-class Store {
-  private entries = new Map<string, Entry>(); // on disk
-  private saving: { write: number; entry: Entry; asked: Json }[] = [];
-  private lastWrite = 0;
-  private lastNumber = 0; // of a version
-
-  answer(input: Json): Json {
-    const ready: Json = { writes: [], loads: [], messages: [], replies: [], pushes: [], closes: [] };
-    if (input.type === "start") this.onStart(input.recovered);
-    if (input.type === "request") this.onRequest(input, ready);
-    if (input.type === "persisted") this.onPersisted(Number(input.seq), ready);
-    return { ready };
-  }
+class Store extends Node {
+  entries = new Map<string, Entry>(); // on disk
+  lastNumber = 0; // of a version
 
   // ANCHOR: commands
-  private onRequest(asked: Json, ready: Json): void {
-    const { type, key, value } = asked.command;
-    if (type === "put") return this.save(asked, { key, value }, ready);
-    if (type === "delete") return this.save(asked, { key }, ready);
-    const entry = this.entries.get(key);
-    const version = entry?.version ?? { epoch: "0", number: "0" };
-    const isFound = entry?.value !== undefined;
-    const result = isFound ? { type: "found", value: entry.value, version } : { type: "missing", version };
-    ready.replies.push(replyTo(asked, result));
+  onPut(request: Request, value: Uint8Array): void {
+    this.save(request, value);
   }
 
-  // Nobody is told yet: the power could fail before it is on the disk.
-  private save(asked: Json, changed: { key: string; value?: string }, ready: Json): void {
-    const entry = { ...changed, version: { epoch: "1", number: String(++this.lastNumber) } };
-    const records = [{ type: "entry", ...entry }];
-    const write = ++this.lastWrite;
-    ready.writes.push({ lane: "control", seq: String(write), kind: "log", covers: "0", records });
-    this.saving.push({ write, entry, asked });
+  onDelete(request: Request): void {
+    this.save(request, undefined);
+  }
+
+  onGet(request: Request): void {
+    const { value, version = NEVER } = this.entries.get(request.key) ?? {};
+    if (value === undefined) this.reply(request, { type: "missing", version });
+    else this.reply(request, { type: "found", value, version });
   }
   // ANCHOR_END: commands
 
-  private onPersisted(seq: number, ready: Json): void {
-    while (this.saving.length > 0 && this.saving[0].write <= seq) {
-      const { entry, asked } = this.saving.shift()!;
+  // ANCHOR: save
+  /** Writes an entry for the request's key, and replies once it is durable. */
+  save(request: Request, value: Uint8Array | undefined): void {
+    const version = { epoch: 1, number: ++this.lastNumber };
+    const entry = { key: request.key, version, value };
+    this.persist({ type: "entry", ...entry }, () => {
       this.entries.set(entry.key, entry);
-      ready.replies.push(replyTo(asked, { type: "written", version: entry.version }));
-    }
+      this.reply(request, { type: "written", version });
+    });
   }
+  // ANCHOR_END: save
 
-  // After a restart: all writes again, in their order.
-  private onStart(disk: Json): void {
-    for (const write of disk.log) {
-      for (const { type, ...entry } of write.records) {
-        this.entries.set(entry.key, entry);
-        this.lastNumber = Math.max(this.lastNumber, Number(entry.version.number));
-      }
+  onStart(log: DiskRecord[]): void {
+    for (const record of log) {
+      if (record.type !== "entry") continue;
+      this.entries.set(record.key, record);
+      this.lastNumber = Math.max(this.lastNumber, record.version.number);
     }
-    this.lastWrite = Number(disk.last_control);
   }
 }
 
-let store = new Store();
-for await (const line of createInterface({ input: process.stdin })) {
-  const told: Json = JSON.parse(line);
-  if (told.config) store = new Store(); // a new life begins: nothing is left of the one before
-  process.stdout.write(`${JSON.stringify(store.answer(told.input))}\n`);
-}
+serve(Store);

@@ -1,6 +1,5 @@
 #include "store.hpp"
 
-#include <algorithm>
 #include <chrono>
 #include <utility>
 
@@ -34,40 +33,59 @@ void Store::step(const core::Now& now, const Input& input, Ready& ready) noexcep
              input);
 }
 
-// ANCHOR: write
-/// At level one the copies follow when they can (asynchronous). At the others the client waits
-/// until so many nodes have one (synchronous).
 void Store::write(const Request& request, Entry entry, Level level, Ready& ready) {
   if (!leads()) {
     ready.replies.push_back({request.session, request.request, Refused{Refusal::no_leader}});
     return;
   }
-  entry.version = {1, ++last_number_};
-  const std::uint64_t all = config_.members.size();
-  const std::uint64_t needed = level == Level::one ? 1 : level == Level::all ? all : all / 2 + 1;
+  entry.version = {starts_, ++last_number_};
   const core::Instant until = now_ + std::chrono::milliseconds(config_.request_timeout_ms);
   const Number number = ++last_waiting_;
-  waiting_[number] = {request.session, request.request, entry.version, needed, {}, until};
-  for (const core::Peer& member : config_.members) {
-    if (member.id == config_.self) continue;
-    ready.messages.push_back({member.id, core::Lane::control, Replicate{1, number, entry}});
-  }
-  save(entry, config_.self, number, ready);
+  waiting_[number] = {request.session, request.request, entry.version, level, {}, until};
+  replicate({starts_, number, std::move(entry)}, ready);
 }
 
-/// The client is told when enough disks have its write.
+// ANCHOR: replication
+/// On the leader: gets a new write onto every node's disk.
+void Store::replicate(const Replicate& message, Ready& ready) {
+  for (const core::Peer& member : config_.members) {
+    if (member.id != config_.self) send(member.id, message, ready);
+  }
+  save(message.entry, config_.self, message.number, ready);
+}
+
+/// On a follower: the leader has sent a write.
+void Store::on_replicate(core::NodeId from, const Replicate& message, Ready& ready) {
+  save(message.entry, from, message.number, ready);
+}
+
+/// On the leader: node `from`, which may be the leader itself, has a write on disk.
 void Store::on_has(core::NodeId from, Number number, Ready& ready) {
   const auto found = waiting_.find(number);
-  if (found == waiting_.end()) return;
+  if (found == waiting_.end()) return;  // already acknowledged, or timed out
   Waiting& waiting = found->second;
   waiting.nodes.insert(from);
-  if (waiting.nodes.size() < waiting.nodes_needed) return;
-  ready.replies.push_back({waiting.session, waiting.request, Written{waiting.version}});
-  waiting_.erase(found);
+  const std::size_t all = config_.members.size();
+  std::size_t needed = all / 2 + 1;
+  if (waiting.level == Level::one) needed = 1;
+  if (waiting.level == Level::all) needed = all;
+  if (waiting.nodes.size() >= needed) acknowledge(number, ready);
 }
-// ANCHOR_END: write
+// ANCHOR_END: replication
 
-/// This node's copy, whatever the others have.
+/// Tells the client that its write has succeeded, and removes the write from waiting_.
+void Store::acknowledge(Number number, Ready& ready) {
+  const Waiting& waiting = waiting_.at(number);
+  ready.replies.push_back({waiting.session, waiting.request, Written{waiting.version}});
+  waiting_.erase(number);
+}
+
+/// To another node. The message may be lost, delayed or duplicated.
+void Store::send(core::NodeId to, Message message, Ready& ready) {
+  ready.messages.push_back({to, core::Lane::control, std::move(message)});
+}
+
+/// Reads only this node's replica, which may be stale.
 void Store::get(const Request& request, const Get& get, Ready& ready) {
   Result result = Missing{};
   const auto found = entries_.find(get.key);
@@ -79,14 +97,13 @@ void Store::get(const Request& request, const Get& get, Ready& ready) {
 }
 
 void Store::on_message(core::NodeId from, const Message& message, Ready& ready) {
-  if (const auto* replicate = std::get_if<Replicate>(&message)) {
-    save(replicate->entry, from, replicate->number, ready);
-  }
+  if (const auto* sent = std::get_if<Replicate>(&message)) on_replicate(from, *sent, ready);
   if (const auto* has = std::get_if<Has>(&message)) on_has(from, has->number, ready);
 }
 
 // ---- The disk, as in stage 1 --------------------------------------------------------------------
 
+/// Writes the entry to disk. Once it is durable, on_has(this node, number) runs on node `from`.
 void Store::save(const Entry& entry, core::NodeId from, Number number, Ready& ready) {
   ++last_write_.value;
   ready.writes.push_back({core::Lane::control, last_write_, core::WriteKind::log, {}, {entry}});
@@ -101,19 +118,18 @@ void Store::on_persisted(const core::Persisted& persisted, Ready& ready) {
     if (saved.from == config_.self) {
       on_has(config_.self, saved.number, ready);
     } else {
-      const Has has{saved.number, saved.entry.version, {}};
-      ready.messages.push_back({saved.from, core::Lane::control, has});
+      send(saved.from, Has{saved.number, saved.entry.version, {}}, ready);
     }
   }
 }
 
 void Store::on_start(const core::Start<Protocol>& start, Ready& ready) {
+  starts_ = start.incarnation;
   last_waiting_ = start.incarnation << 32;  // so that no number is used twice
   for (const core::Write<Protocol>& write : start.recovered.log) {
     for (const Record& record : write.records) {
       const Entry& entry = std::get<Entry>(record);
       entries_[entry.key] = entry;
-      last_number_ = std::max(last_number_, entry.version.number);
     }
   }
   last_write_ = start.recovered.last_control;
@@ -121,7 +137,7 @@ void Store::on_start(const core::Start<Protocol>& start, Ready& ready) {
   std::erase_if(*ready.peers, [&](const core::Peer& peer) { return peer.id == config_.self; });
 }
 
-/// Too few have confirmed it: the write is made here, and nobody knows about the others.
+/// Too few nodes acknowledged in time. Some may have the write, so its outcome is unknown.
 void Store::on_timeout(Ready& ready) {
   while (!waiting_.empty() && waiting_.begin()->second.until <= now_) {
     const Waiting& waiting = waiting_.begin()->second;

@@ -1,6 +1,5 @@
-// The store's core, stage 2: copies. The node with the highest id leads, always. It takes all
-// writes, and sends them on to the others; whoever asks another node for a key gets that one's
-// copy.
+// The store's core, stage 2: replication. The node with the highest ID is always the leader. It
+// accepts all writes and sends them to its followers. A read returns the local replica.
 #pragma once
 
 #include <cstdint>
@@ -44,7 +43,7 @@ class Store {
     core::SessionId session;
     core::RequestId request;
     Version version;
-    std::uint64_t nodes_needed = 0;
+    Level level = Level::quorum;
     std::set<core::NodeId> nodes;
     core::Instant until;
   };
@@ -57,7 +56,11 @@ class Store {
   void write(const Request& request, Entry entry, Level level, Ready& ready);
   void get(const Request& request, const Get& get, Ready& ready);
   void save(const Entry& entry, core::NodeId from, Number number, Ready& ready);
+  void replicate(const Replicate& message, Ready& ready);
+  void on_replicate(core::NodeId from, const Replicate& message, Ready& ready);
   void on_has(core::NodeId from, Number number, Ready& ready);
+  void acknowledge(Number number, Ready& ready);
+  static void send(core::NodeId to, Message message, Ready& ready);
   bool leads() const { return config_.self == config_.members.back().id; }
 
   Config config_;
@@ -65,7 +68,10 @@ class Store {
   std::map<std::string, Entry> entries_;  // on disk
   std::deque<Saving> saving_;
   core::WriteSeq last_write_;
-  std::uint64_t last_number_ = 0;  // of a version
+  // A version is these two. The counter alone would repeat after a crash that loses a write which
+  // a follower already has.
+  std::uint64_t starts_ = 0;
+  std::uint64_t last_number_ = 0;
   Number last_waiting_ = 0;
   std::map<Number, Waiting> waiting_;  // the oldest first
 };

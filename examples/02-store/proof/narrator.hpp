@@ -1,0 +1,64 @@
+// Describes a failing run of any store core for `replay --explain`: elections, faults and the
+// history of the affected key in sentences, and then a table of its replicas.
+#pragma once
+
+#include <map>
+#include <set>
+#include <string>
+#include <tuple>
+#include <utility>
+#include <vector>
+
+#include "disks.hpp"
+#include "rule.hpp"
+#include "sim/program.hpp"
+
+namespace store {
+
+class Narrator {
+ public:
+  void on_input(core::Instant at, core::NodeId node, const core::Input<Protocol>& input);
+  void on_output(core::Instant at, core::NodeId node, const core::Ready<Protocol>& ready);
+  /// A fault, or a step of a script.
+  void note(core::Instant at, const std::string& sentence);
+
+  sim::Account account(const sim::Finding& finding) const;
+
+ private:
+  struct Event {
+    core::Instant at;
+    std::vector<core::NodeId> nodes;  // the subject of the sentence; none for a note
+    std::string sentence;
+    std::string key;  // empty if it concerns all keys
+  };
+
+  /// From a node's last heartbeat.
+  struct Belief {
+    Epoch epoch = 0;
+    core::NodeId leader;
+  };
+
+  /// The node that sent a Replicate, Repair or Ask, and its number.
+  using Operation = std::pair<core::NodeId, Number>;
+
+  void add(core::NodeId node, const std::string& sentence, const std::string& key = {});
+  void on_durable(core::NodeId node, const Record& record);
+  void on_receive(core::NodeId node, core::NodeId from, const Message& message);
+  void on_send(core::NodeId node, core::NodeId to, const Message& message);
+  void on_heartbeat(core::NodeId node, const Heartbeat& heartbeat);
+  void on_reply(core::NodeId node, const core::Reply<Protocol>& reply);
+  std::string key_named_in(const std::string& violation) const;
+  std::vector<std::string> sentences(const std::string& key) const;
+  std::vector<std::string> table(const std::string& key) const;
+
+  core::Instant now_;
+  std::vector<Event> events_;
+  Disks disks_;
+  std::map<core::NodeId, Belief> beliefs_;
+  std::map<std::pair<core::SessionId, core::RequestId>, Query> requests_;
+  std::map<Operation, std::string> keys_;
+  std::set<std::tuple<Operation, core::NodeId, Version>> acknowledgements_;  // that have arrived
+  std::set<std::tuple<core::NodeId, Epoch, core::NodeId>> votes_;            // the same
+};
+
+}  // namespace store

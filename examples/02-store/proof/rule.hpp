@@ -1,0 +1,65 @@
+// The rules of the store that the simulator checks: their names, what they require, and where the
+// book explains them. rules.hpp checks them.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <span>
+#include <string>
+
+#include "messages.hpp"
+#include "sim/rule_text.hpp"
+
+namespace store {
+
+/// Grouped by the promise that a violation counts against.
+enum class Rule : std::uint8_t {
+  // values-as-written
+  validity,
+  at_most_once,
+  unique_versions,
+  one_leader_per_epoch,
+  // never-older
+  monotonic_reads,
+  highest_version_wins,
+  // on-enough-disks
+  persist_before_acknowledging,
+  write_quorum,
+  read_repair,
+  durability,
+  // linearizable
+  majority_vote,
+  persist_before_voting,
+  fencing,
+  real_time_order,
+  linearizable_reads,
+  // copies-agree
+  write_availability,
+  convergence,
+};
+
+/// In the order of Rule.
+std::span<const sim::RuleText> rule_texts();
+
+/// "RULE NAME: sentence".
+std::string violation_of(Rule rule, const std::string& sentence);
+
+std::string label(core::NodeId node);                               // "node 1"
+std::string label(Level level);                                     // "quorum"
+std::string label(const std::string& key, const Version& version);  // "alps 3.1"
+std::string epoch_label(Epoch epoch);                               // "epoch 3"
+/// The start of the value in quotes, or "a tombstone".
+std::string value_label(const std::optional<core::Bytes>& value);
+
+/// Any command, in one shape.
+struct Query {
+  std::string key;
+  Level level = Level::quorum;
+  Version at_least;
+  bool writes = false;
+  std::optional<core::Bytes> value;  // of a put
+};
+
+Query query_of(const Command& command);
+
+}  // namespace store

@@ -1,0 +1,159 @@
+#include "rules.hpp"
+
+#include <algorithm>
+#include <variant>
+
+#include "answers.hpp"
+
+namespace store {
+
+namespace {
+
+/// "node 3 acknowledged alps 3.1 at quorum".
+std::string reply_label(core::NodeId node, const Query& query, const Version& version) {
+  return label(node) + (query.writes ? " acknowledged " : " returned ") +
+         label(query.key, version) + " at " + label(query.level);
+}
+
+}  // namespace
+
+void Rules::on_input(core::NodeId node, const core::Input<Protocol>& input) {
+  if (const auto* start = std::get_if<core::Start<Protocol>>(&input)) {
+    on_start(node, start->recovered);
+  } else if (const auto* persisted = std::get_if<core::Persisted>(&input)) {
+    on_durable(node, disks_.persisted(node, *persisted));
+  } else if (const auto* request = std::get_if<core::Request<Protocol>>(&input)) {
+    on_request(node, *request);
+  } else if (const auto* received = std::get_if<core::Receive<Protocol>>(&input)) {
+    on_receive(node, received->from, received->message);
+  }
+}
+
+void Rules::on_output(core::NodeId node, const core::Ready<Protocol>& ready) {
+  for (const core::Write<Protocol>& write : ready.writes) disks_.write(node, write);
+  for (const core::Send<Protocol>& sent : ready.messages) on_send(node, sent.to, sent.message);
+  for (const core::Reply<Protocol>& reply : ready.replies) on_reply(node, reply);
+}
+
+// ---- Values -------------------------------------------------------------------------------------
+
+void Rules::on_start(core::NodeId node, const core::Recovered<Protocol>& recovered) {
+  if (const auto lost = disks_.start(node, recovered)) {
+    report(Rule::durability, label(node) + " restarted without " + *lost + ", which it had stored");
+  }
+  if (recovered.last_control.value == 0) voted_.erase(node);  // a new disk
+  on_durable(node, records_in(recovered));
+}
+
+void Rules::on_durable(core::NodeId node, const std::vector<Record>& records) {
+  for (const Record& record : records) {
+    if (const Entry* entry = std::get_if<Entry>(&record)) check_entry(node, *entry);
+  }
+}
+
+Rules::Writes& Rules::writes_of(const std::string& key, const std::optional<core::Bytes>& value) {
+  return writes_[{key, value ? std::optional(std::string(value->view())) : std::nullopt}];
+}
+
+/// For an entry that is durable or in a reply. The version of any other may still be reused.
+void Rules::check_entry(core::NodeId node, const Entry& entry) {
+  if (entry.version == Version{} && !entry.value) return;
+  const auto [known, is_new] = values_.try_emplace({entry.key, entry.version}, entry.value);
+  if (!is_new && known->second == entry.value) return;
+  const std::string claim = label(entry.key, entry.version) + " is " + value_label(entry.value) +
+                            " according to " + label(node);
+  Writes& writes = writes_of(entry.key, entry.value);
+  if (writes.requested == 0) {
+    report(Rule::validity, claim + ", but no client wrote that");
+  } else if (!is_new) {
+    report(Rule::unique_versions, claim + ", but was " + value_label(known->second) + " before");
+  } else if (++writes.versions + writes.rejected > writes.requested) {
+    report(Rule::at_most_once, claim + ", but that write was already applied or rejected");
+  }
+}
+
+// ---- Replies to clients -------------------------------------------------------------------------
+
+void Rules::on_request(core::NodeId node, const core::Request<Protocol>& request) {
+  const Query query = query_of(request.command);
+  if (query.writes) ++writes_of(query.key, query.value).requested;
+  requests_[{request.session, request.request}] = {query, disks_.entry(node, query.key).version,
+                                                   acknowledged_[query.key]};
+}
+
+void Rules::on_reply(core::NodeId node, const core::Reply<Protocol>& reply) {
+  const auto open = requests_.extract({reply.session, reply.request});
+  if (open.empty()) return;  // a second reply, which the simulator reports
+  const Query& query = open.mapped().query;
+  if (query.writes && std::holds_alternative<Refused>(reply.result)) {
+    Writes& writes = writes_of(query.key, query.value);
+    if (writes.versions + ++writes.rejected > writes.requested) {
+      report(Rule::at_most_once,
+             label(node) + " rejected a write to " + query.key + " that had taken effect");
+    }
+  }
+  const std::optional<Version> version = version_in(reply.result);
+  if (!version) return;
+  if (query.writes != std::holds_alternative<Written>(reply.result)) {
+    report(Rule::validity,
+           label(node) + " sent the wrong kind of result to a request for " + query.key);
+    return;
+  }
+  const Found* found = std::get_if<Found>(&reply.result);
+  check_entry(node, {query.key, *version, found != nullptr ? found->value : query.value});
+  check_disks(node, query, *version);
+  check_order(node, open.mapped(), *version);
+}
+
+void Rules::check_disks(core::NodeId node, const Query& query, const Version& version) {
+  const bool is_local_read = query.level == Level::one && !query.writes;
+  if (version == Version{} || (is_local_read && disks_.is_lost(node))) return;
+  std::uint64_t needed = query.level == Level::all ? nodes_ : nodes_ / 2 + 1;
+  if (query.level == Level::one) needed = 1;
+  const std::uint64_t disks = disks_.count(query.key, version);
+  if (disks >= needed) return;
+  report(query.writes ? Rule::write_quorum : Rule::read_repair,
+         reply_label(node, query, version) + " while it was on " + std::to_string(disks) + " of " +
+             std::to_string(nodes_) + " disks; that level needs " + std::to_string(needed));
+}
+
+void Rules::check_order(core::NodeId node, const OpenRequest& request, const Version& version) {
+  const Query& query = request.query;
+  const auto require = [&](Rule rule, const Version& least, const char* before, const char* after) {
+    if (version >= least) return;
+    report(rule, reply_label(node, query, version) + before + to_text(least) + after);
+  };
+  if (!query.writes && !disks_.is_lost(node)) {
+    require(Rule::highest_version_wins, request.on_own_disk, ", although it had stored ", "");
+  }
+  require(Rule::monotonic_reads, query.at_least, " to a client that had seen ", "");
+  if (query.level == Level::one) return;
+  require(query.writes ? Rule::real_time_order : Rule::linearizable_reads, request.acknowledged,
+          ", although a client had been given ", " before this request began");
+  Version& highest = acknowledged_[query.key];
+  highest = std::max(highest, version);
+}
+
+void Rules::add_to(core::Digest& digest) const {
+  disks_.add_to(digest);
+  for (const auto& [id, open] : requests_) {
+    digest.add(id.first).add(id.second).add(to_text(open.on_own_disk));
+    digest.add(to_text(open.acknowledged));
+  }
+  for (const auto& [id, value] : values_) {
+    digest.add(label(id.first, id.second)).add(value_label(value));
+  }
+  for (const auto& [id, writes] : writes_) digest.add(writes.requested).add(writes.rejected);
+  for (const auto& [key, version] : acknowledged_) digest.add(label(key, version));
+  digest.add(std::uint64_t{has_elections_});
+  for (const auto& [epoch, node] : leaders_) digest.add(epoch).add(node);
+  for (const auto& [node, epoch] : voted_) digest.add(node).add(epoch);
+  for (const auto& [id, voters] : votes_) {
+    for (const core::NodeId voter : voters) digest.add(id.first).add(id.second).add(voter);
+  }
+  for (const auto& [id, exchange] : exchanges_) {
+    digest.add(std::get<0>(id)).add(to_text(exchange.on_own_disk)).add(exchange.fenced_by);
+  }
+}
+
+}  // namespace store

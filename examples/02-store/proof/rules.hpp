@@ -1,0 +1,94 @@
+// Checks the safety rules of rule.hpp on what nodes receive, send and persist. It never looks
+// inside a core, so it works for any core in any language.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <tuple>
+#include <utility>
+#include <vector>
+
+#include "disks.hpp"
+#include "rule.hpp"
+
+namespace store {
+
+class Rules {
+ public:
+  struct Violation {
+    Rule rule;
+    std::string what;
+  };
+
+  explicit Rules(std::uint64_t nodes) : nodes_(nodes) {}
+
+  void on_input(core::NodeId node, const core::Input<Protocol>& input);
+  void on_output(core::NodeId node, const core::Ready<Protocol>& ready);
+  /// Those found since the last call.
+  std::vector<Violation> take_violations() { return std::exchange(violations_, {}); }
+
+  const Disks& disks() const { return disks_; }
+  std::uint64_t epochs_led() const { return leaders_.size(); }
+  void add_to(core::Digest& digest) const;
+
+ private:
+  /// A client's request that has no reply yet, and what held when it arrived.
+  struct OpenRequest {
+    Query query;
+    Version on_own_disk;
+    Version acknowledged;
+  };
+
+  /// A Replicate, Repair or Ask, which a node may answer with Has.
+  struct Exchange {
+    std::string key;
+    Version on_own_disk;  // when an Ask arrived
+    Epoch fenced_by = 0;  // the node's newer vote when a Replicate arrived; 0: none
+  };
+
+  /// The writes of one value, or the deletions, of one key.
+  struct Writes {
+    std::uint64_t requested = 0;
+    std::uint64_t rejected = 0;
+    std::uint64_t versions = 0;
+  };
+
+  // rules.cpp: values, and replies to clients.
+  void on_start(core::NodeId node, const core::Recovered<Protocol>& recovered);
+  void on_durable(core::NodeId node, const std::vector<Record>& records);
+  void on_request(core::NodeId node, const core::Request<Protocol>& request);
+  void on_reply(core::NodeId node, const core::Reply<Protocol>& reply);
+  void check_entry(core::NodeId node, const Entry& entry);
+  void check_disks(core::NodeId node, const Query& query, const Version& version);
+  void check_order(core::NodeId node, const OpenRequest& request, const Version& version);
+  Writes& writes_of(const std::string& key, const std::optional<core::Bytes>& value);
+
+  // rules_peers.cpp: messages between nodes.
+  void on_receive(core::NodeId node, core::NodeId from, const Message& message);
+  void on_send(core::NodeId node, core::NodeId to, const Message& message);
+  void check_vote(core::NodeId node, Epoch epoch);
+  void check_leader(core::NodeId node, const Replicate& replicate);
+  void check_has(core::NodeId node, core::NodeId to, const Has& has);
+
+  void report(Rule rule, std::string what) { violations_.push_back({rule, std::move(what)}); }
+
+  std::uint64_t nodes_;
+  Disks disks_;
+  std::vector<Violation> violations_;
+
+  std::map<std::pair<core::SessionId, core::RequestId>, OpenRequest> requests_;
+  std::map<std::pair<std::string, Version>, std::optional<core::Bytes>> values_;
+  std::map<std::pair<std::string, std::optional<std::string>>, Writes> writes_;
+  std::map<std::string, Version> acknowledged_;  // the highest in a reply at quorum or all
+
+  bool has_elections_ = false;  // the early stages never ask for votes
+  std::map<Epoch, core::NodeId> leaders_;
+  std::map<core::NodeId, Epoch> voted_;
+  std::map<std::pair<core::NodeId, Epoch>, std::set<core::NodeId>> votes_;        // as received
+  std::map<std::tuple<core::NodeId, core::NodeId, Number>, Exchange> exchanges_;  // receiver first
+};
+
+}  // namespace store

@@ -1,0 +1,1 @@
+../3-epochs/store.ts

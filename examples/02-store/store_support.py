@@ -1,0 +1,321 @@
+"""Everything around the stages in Python that is not the store itself: its types, the disk, the network and the timer.
+
+To write a node you need the data classes and the public methods of Node. The rest translates them to the line
+protocol of src/reference/any-language.md. The names are those of core/messages.hpp.
+"""
+
+import base64
+import json
+import os
+import shlex
+import sys
+from collections import deque
+from collections.abc import Callable
+from dataclasses import dataclass
+from typing import Any, Literal
+
+Json = dict[str, Any]
+Level = Literal["one", "quorum", "all"]
+
+
+@dataclass(frozen=True, order=True)
+class Version:
+    """Compared by epoch, then by number. A key that was never written has Version(0, 0)."""
+
+    epoch: int = 0
+    number: int = 0
+
+
+# ---- Records on disk ------------------------------------------------------------------------------
+
+
+@dataclass(frozen=True)
+class Entry:
+    key: str
+    version: Version = Version()
+    value: bytes | None = None  # None: a tombstone
+
+
+@dataclass
+class Promise:
+    """This node has voted in the epoch."""
+
+    epoch: int
+
+
+Record = Entry | Promise
+
+# ---- Clients --------------------------------------------------------------------------------------
+
+
+@dataclass
+class Request:
+    key: str
+    level: Level
+    at_least: Version  # the client has already seen this version
+    address: Json  # where the reply goes
+
+
+@dataclass
+class Written:
+    version: Version
+
+
+@dataclass
+class Found:
+    value: bytes
+    version: Version
+
+
+@dataclass
+class Missing:
+    version: Version = Version()  # of the tombstone, if there is one
+
+
+@dataclass
+class Refused:
+    """Nothing was changed."""
+
+    reason: Literal["no_leader", "too_old"]
+
+
+@dataclass
+class Unknown:
+    """The write may or may not take effect."""
+
+
+Result = Written | Found | Missing | Refused | Unknown
+
+# ---- Messages between nodes. `number` pairs a reply with its request -------------------------------
+
+
+@dataclass
+class Heartbeat:
+    epoch: int
+    leader: int  # 0: none
+
+
+@dataclass
+class Stand:
+    """A candidate's request for a vote."""
+
+    epoch: int
+
+
+@dataclass
+class Promised:
+    """A vote."""
+
+    epoch: int
+
+
+@dataclass
+class Replicate:
+    """A new write, from the leader of the epoch."""
+
+    epoch: int
+    number: int
+    entry: Entry
+
+
+@dataclass
+class Repair:
+    """An earlier write that the receiver lacks, from any node."""
+
+    number: int
+    entry: Entry
+
+
+@dataclass
+class Ask:
+    """Which version of the key do you have? The sender has `known`."""
+
+    number: int
+    key: str
+    known: Version
+
+
+@dataclass
+class Has:
+    """This version is on the sender's disk. It answers Replicate, Repair and Ask."""
+
+    number: int
+    version: Version
+    value: bytes | None = None  # only in reply to Ask
+
+
+@dataclass
+class Compare:
+    """All of the sender's versions. It wants a Repair for anything newer."""
+
+    versions: dict[str, Version]
+
+
+Message = Heartbeat | Stand | Promised | Replicate | Repair | Ask | Has | Compare
+
+
+class Node:
+    """The base class of a stage, which overrides the on_* handlers that it needs."""
+
+    def __init__(self, config: Json) -> None:
+        self.id: int = config["self"]
+        self.nodes: list[int] = [member["id"] for member in config["members"]]  # including this one
+        self.peers = [node for node in self.nodes if node != self.id]
+        self.majority = len(self.nodes) // 2 + 1
+        self.heartbeat_ms: int = config["heartbeat_ms"]
+        self.silence_ms: int = config["silence_ms"]
+        self.request_timeout_ms: int = config["request_timeout_ms"]
+        self.now_ms = 0.0  # on a monotonic clock
+        self.starts = 0  # how often this node has started
+        self._members: list[Json] = config["members"]
+        self._ready: Json = {}
+        self._timer_us: int | None = None
+        self._last_number = 0
+        self._last_write = 0
+        self._unsynced: deque[tuple[int, Callable[[], None]]] = deque()
+
+    def on_start(self, log: list[Record]) -> None:
+        """`log` has every durable record, the oldest first."""
+
+    def on_put(self, request: Request, value: bytes) -> None: ...
+    def on_delete(self, request: Request) -> None: ...
+    def on_get(self, request: Request) -> None: ...
+    def on_message(self, sender: int, message: Message) -> None: ...
+    def on_timeout(self) -> None: ...
+
+    def reply(self, request: Request, result: Result) -> None:
+        self._ready["replies"].append(request.address | {"result": _encode(result)})
+
+    def persist(self, record: Record, then: Callable[[], None]) -> None:
+        """Appends the record to the log, and calls `then` once it is durable."""
+        self._last_write += 1
+        write = {"lane": "control", "seq": str(self._last_write), "kind": "log", "covers": "0"}
+        self._ready["writes"].append(write | {"records": [_encode(record)]})
+        self._unsynced.append((self._last_write, then))
+
+    def connect(self) -> None:
+        """Call it in on_start, before sending to other nodes."""
+        self._ready["peers"] = [member for member in self._members if member["id"] != self.id]
+
+    def send(self, to: int, message: Message) -> None:
+        """A message to this node arrives at once. Any other may be lost, delayed or duplicated."""
+        if to == self.id:
+            self.on_message(to, message)
+        else:
+            self._ready["messages"].append({"to": to, "lane": "control", "message": _encode(message)})
+
+    def broadcast(self, message: Message) -> None:
+        """To all other nodes."""
+        for peer in self.peers:
+            self.send(peer, message)
+
+    def set_timer(self, ms: float) -> None:
+        """Calls on_timeout() once, after `ms` milliseconds. Replaces the previous timer."""
+        self._timer_us = round((self.now_ms + ms) * 1000)
+
+    def next_number(self) -> int:
+        """A number that this node has never used, even before a restart."""
+        self._last_number += 1
+        return self.starts * 2**32 + self._last_number
+
+    # ---- The line protocol ------------------------------------------------------------------------
+
+    def step(self, line: Json) -> Json:
+        """Maps one parsed input line to its answer. It does no I/O, so any host can call it."""
+        self.now_ms = int(line["now"]["mono"]) / 1000
+        self._ready = {"writes": [], "loads": [], "messages": [], "replies": [], "pushes": [], "closes": []}
+        event = line["input"]
+        match event["type"]:
+            case "start":
+                disk = event["recovered"]
+                self.starts, self._last_write = int(event["incarnation"]), int(disk["last_control"])
+                self.on_start([_decode(record) for write in disk["log"] for record in write["records"]])
+            case "request":
+                self._request(event["command"], {"session": event["session"], "request": event["request"]})
+            case "receive":
+                self.on_message(event["from"], _decode(event["message"]))
+            case "persisted":
+                while self._unsynced and self._unsynced[0][0] <= int(event["seq"]):
+                    self._unsynced.popleft()[1]()
+            case "timeout":
+                self._timer_us = None
+                self.on_timeout()
+        return {"ready": self._ready} | ({} if self._timer_us is None else {"next_timeout": str(self._timer_us)})
+
+    def _request(self, command: Json, address: Json) -> None:
+        request = Request(command["key"], command["level"], _version(command["at_least"]), address)
+        match command["type"]:
+            case "put":
+                self.on_put(request, base64.b64decode(command["value"]))
+            case "delete":
+                self.on_delete(request)
+            case "get":
+                self.on_get(request)
+
+
+# On the wire, 64-bit integers are strings of digits, values are base64, and None is left out.
+
+
+def _encode(item: Record | Result | Message) -> Json:
+    wire: Json = {"type": type(item).__name__.lower()} | _to_wire(item)
+    if isinstance(item, Heartbeat):
+        return wire | {"leader": item.leader, "hears_majority": True, "copies": "0"}
+    return wire | {"after": ""} if isinstance(item, Compare) else wire
+
+
+def _to_wire(value: Any) -> Any:
+    match value:
+        case str():
+            return value
+        case int():
+            return str(value)
+        case bytes():
+            return base64.b64encode(value).decode()
+        case dict():
+            return [{"key": key, "version": _to_wire(version)} for key, version in value.items()]
+    return {name: _to_wire(field) for name, field in vars(value).items() if field is not None}
+
+
+def _version(wire: Json) -> Version:
+    return Version(int(wire["epoch"]), int(wire["number"]))
+
+
+def _fields(wire: Json) -> Json:
+    return {name: _FIELDS[name](field) for name, field in wire.items() if name in _FIELDS}
+
+
+def _decode(wire: Json) -> Any:
+    return _TYPES[wire["type"]](**_fields(wire))
+
+
+_TYPES: dict[str, Callable[..., object]] = {
+    kind.__name__.lower(): kind
+    for kind in (Entry, Promise, Heartbeat, Stand, Promised, Replicate, Repair, Ask, Has, Compare)
+}
+_FIELDS: dict[str, Callable[[Any], object]] = {
+    "key": str,
+    "epoch": int,
+    "number": int,
+    "leader": int,
+    "value": base64.b64decode,
+    "version": _version,
+    "known": _version,
+    "entry": lambda wire: Entry(**_fields(wire)),
+    "versions": lambda wire: {one["key"]: _version(one["version"]) for one in wire},
+}
+
+
+def serve(node_class: type[Node]) -> None:
+    """Answers the host's lines on standard input. In a terminal, prints how to start a host instead."""
+    if sys.stdin.isatty() or len(sys.argv) > 1:
+        core = shlex.quote(shlex.join(["python3", os.path.relpath(sys.argv[0])]))
+        print("This is the core of a store node. Run three of them, or check it in the simulator:")
+        print(f"  ./lab up store --core {core}\n  ./lab sim store --core {core} --seeds 0..19")
+        return
+    answers, sys.stdout = sys.stdout, sys.stderr  # print() in a handler must not corrupt the protocol
+    for text in sys.stdin.buffer:
+        line = json.loads(text)
+        if "config" in line:  # the first line, and the first after each crash
+            node = node_class(line["config"])
+        answers.write(json.dumps(node.step(line)) + "\n")
+        answers.flush()

@@ -1,0 +1,215 @@
+// Everything around the stages in TypeScript that is not the store itself: its types, the disk, the network and the timer.
+//
+// To write a node you need the exported types and the public methods of Node. The rest translates them to the line
+// protocol of src/reference/any-language.md. The names are those of core/messages.hpp.
+
+export type Level = "one" | "quorum" | "all";
+export type Version = { readonly epoch: number; readonly number: number };
+
+/** The version of a key that was never written. */
+export const NEVER: Version = { epoch: 0, number: 0 };
+
+/** Compares by epoch, then by number. */
+export const isNewer = (one: Version, other: Version): boolean =>
+  one.epoch === other.epoch ? one.number > other.number : one.epoch > other.epoch;
+
+/** An entry without a value is a tombstone. */
+export type Entry = { key: string; version: Version; value?: Uint8Array };
+/** A "promise" records that this node has voted in the epoch. */
+export type DiskRecord = ({ type: "entry" } & Entry) | { type: "promise"; epoch: number };
+
+/** The client has already seen version `atLeast`. `address` is where the reply goes. */
+export type Request = { key: string; level: Level; atLeast: Version; address: object };
+export type Result =
+  | { type: "written"; version: Version }
+  | { type: "found"; value: Uint8Array; version: Version }
+  | { type: "missing"; version: Version } // of the tombstone, or NEVER
+  | { type: "refused"; reason: "no_leader" | "too_old" } // nothing was changed
+  | { type: "unknown" }; // the write may or may not take effect
+
+// Messages between nodes. `number` pairs a reply with its request.
+/** `leader` is 0 if there is none. */
+export type Heartbeat = { type: "heartbeat"; epoch: number; leader: number };
+/** A candidate's request for a vote. */
+export type Stand = { type: "stand"; epoch: number };
+/** A vote. */
+export type Promised = { type: "promised"; epoch: number };
+/** A new write, from the leader of the epoch. */
+export type Replicate = { type: "replicate"; epoch: number; number: number; entry: Entry };
+/** An earlier write that the receiver lacks, from any node. */
+export type Repair = { type: "repair"; number: number; entry: Entry };
+/** Which version of the key do you have? The sender has `known`. */
+export type Ask = { type: "ask"; number: number; key: string; known: Version };
+/** This version is on the sender's disk. It answers Replicate, Repair and, with the value, Ask. */
+export type Has = { type: "has"; number: number; version: Version; value?: Uint8Array };
+/** All of the sender's versions. It wants a Repair for anything newer. */
+export type Compare = { type: "compare"; versions: { key: string; version: Version }[] };
+export type Message = Heartbeat | Stand | Promised | Replicate | Repair | Ask | Has | Compare;
+
+/** The base class of a stage, which overrides the on* handlers that it needs. */
+export class Node {
+  readonly id: number;
+  readonly nodes: number[]; // including this one
+  readonly peers: number[];
+  readonly majority: number;
+  readonly heartbeatMs: number;
+  readonly silenceMs: number;
+  readonly requestTimeoutMs: number;
+  nowMs = 0; // on a monotonic clock
+  starts = 0; // how often this node has started
+  #members: Config["members"];
+  #ready: Record<string, object[]> = {};
+  #timerUs: number | undefined;
+  #lastNumber = 0;
+  #lastWrite = 0;
+  #unsynced: { write: number; onDurable: () => void }[] = [];
+
+  constructor(config: Config) {
+    this.id = config.self;
+    this.nodes = config.members.map(({ id }) => id);
+    this.peers = this.nodes.filter((node) => node !== this.id);
+    this.majority = Math.floor(this.nodes.length / 2) + 1;
+    this.heartbeatMs = config.heartbeat_ms;
+    this.silenceMs = config.silence_ms;
+    this.requestTimeoutMs = config.request_timeout_ms;
+    this.#members = config.members;
+  }
+
+  /** The log has every durable record, the oldest first. */
+  onStart(_log: DiskRecord[]): void {}
+  onPut(_request: Request, _value: Uint8Array): void {}
+  onDelete(_request: Request): void {}
+  onGet(_request: Request): void {}
+  onMessage(_sender: number, _message: Message): void {}
+  onTimeout(): void {}
+
+  reply(request: Request, result: Result): void {
+    this.#ready.replies.push({ ...request.address, result: toWire(result) });
+  }
+
+  /** Appends the record to the log, and calls `onDurable` once it is on disk. */
+  persist(record: DiskRecord, onDurable: () => void): void {
+    const write = ++this.#lastWrite;
+    this.#ready.writes.push({ lane: "control", seq: String(write), kind: "log", covers: "0", records: [toWire(record)] });
+    this.#unsynced.push({ write, onDurable });
+  }
+
+  /** Call it in onStart, before sending to other nodes. */
+  connect(): void {
+    this.#ready.peers = this.#members.filter(({ id }) => id !== this.id);
+  }
+
+  /** A message to this node arrives at once. Any other may be lost, delayed or duplicated. */
+  send(to: number, message: Message): void {
+    if (to === this.id) this.onMessage(to, message);
+    else this.#ready.messages.push({ to, lane: "control", message: toWire({ ...UNUSED[message.type], ...message }) });
+  }
+
+  /** To all other nodes. */
+  broadcast(message: Message): void {
+    for (const peer of this.peers) this.send(peer, message);
+  }
+
+  /** Calls onTimeout() once, after `ms` milliseconds. Replaces the previous timer. */
+  setTimer(ms: number): void {
+    this.#timerUs = Math.round((this.nowMs + ms) * 1000);
+  }
+
+  /** A number that this node has never used, even before a restart. */
+  nextNumber(): number {
+    return this.starts * 2 ** 32 + ++this.#lastNumber;
+  }
+
+  // ---- The line protocol ------------------------------------------------------------------------
+
+  /** Maps one parsed input line to its answer. It does no I/O, so any host can call it. */
+  step({ now, input }: Line): object {
+    this.nowMs = Number(now.mono) / 1000;
+    this.#ready = { writes: [], loads: [], messages: [], replies: [], pushes: [], closes: [] };
+    if (input.type === "start") {
+      this.starts = Number(input.incarnation);
+      this.#lastWrite = Number(input.recovered.last_control);
+      this.onStart(input.recovered.log.flatMap(({ records }) => records));
+    } else if (input.type === "request") {
+      const { command, session, request: id } = input;
+      const request = { key: command.key, level: command.level, atLeast: command.at_least, address: { session, request: id } };
+      if (command.type === "put") this.onPut(request, command.value);
+      if (command.type === "delete") this.onDelete(request);
+      if (command.type === "get") this.onGet(request);
+    } else if (input.type === "receive") {
+      this.onMessage(input.from, input.message);
+    } else if (input.type === "persisted") {
+      while (this.#unsynced[0]?.write <= Number(input.seq)) this.#unsynced.shift()?.onDurable();
+    } else if (input.type === "timeout") {
+      this.#timerUs = undefined;
+      this.onTimeout();
+    }
+    return { ready: this.#ready, next_timeout: this.#timerUs?.toString() };
+  }
+}
+
+type Config = {
+  self: number;
+  members: { id: number }[];
+  heartbeat_ms: number;
+  silence_ms: number;
+  request_timeout_ms: number;
+};
+type Command = { type: "put" | "delete" | "get"; key: string; level: Level; at_least: Version; value: Uint8Array };
+type Input =
+  | { type: "start"; incarnation: string; recovered: { last_control: string; log: { records: DiskRecord[] }[] } }
+  | { type: "request"; session: string; request: string; command: Command }
+  | { type: "receive"; from: number; message: Message }
+  | { type: "persisted"; seq: string }
+  | { type: "timeout" };
+type Line = { now: { mono: string }; config?: Config; input: Input };
+
+/** Fields that the protocol requires, but only the complete node uses. */
+const UNUSED: Record<string, object> = { heartbeat: { hears_majority: true, copies: "0" }, compare: { after: "" } };
+
+// On the wire, 64-bit integers are strings of digits and values are base64.
+const isLong = (name: string): boolean => name === "epoch" || name === "number";
+
+function toWire(value: unknown, name = ""): unknown {
+  if (value instanceof Uint8Array) return Buffer.from(value).toString("base64");
+  if (Array.isArray(value)) return value.map((item) => toWire(item));
+  if (typeof value !== "object" || value === null) return isLong(name) ? String(value) : value;
+  return Object.fromEntries(Object.entries(value).map(([key, field]) => [key, toWire(field, key)]));
+}
+
+function fromWire(name: string, value: unknown): unknown {
+  if (name === "value") return Buffer.from(String(value), "base64");
+  return isLong(name) ? Number(value) : value;
+}
+
+let Served: typeof Node | undefined;
+
+/**
+ * Answers the host's lines on standard input. In a terminal, prints how to start a host instead.
+ * A stage that imports an earlier one calls this last, so its class is the one that runs.
+ */
+export function serve(NodeClass: typeof Node): void {
+  const isServing = Served !== undefined;
+  Served = NodeClass;
+  if (isServing) return;
+  if (process.stdin.isTTY || process.argv.length > 2) {
+    const core = `'node ${process.getBuiltinModule("node:path").relative(".", process.argv[1])}'`;
+    console.log("This is the core of a store node. Run three of them, or check it in the simulator:");
+    console.log(`  ./lab up store --core ${core}\n  ./lab sim store --core ${core} --seeds 0..19`);
+    return;
+  }
+  console.log = console.error; // console.log() in a handler must not corrupt the protocol
+  let node: Node | undefined;
+  let partial = "";
+  // Not node:readline, which also splits at U+2028, and a key may contain that.
+  process.stdin.setEncoding("utf8").on("data", (text: string) => {
+    const lines = text.split("\n");
+    lines[0] = partial + lines[0];
+    partial = lines.pop() ?? "";
+    for (const json of lines) {
+      const line: Line = JSON.parse(json, fromWire);
+      if (line.config && Served) node = new Served(line.config); // the first line, and the first after each crash
+      process.stdout.write(`${JSON.stringify(node?.step(line))}\n`);
+    }
+  });
+}

@@ -153,6 +153,8 @@ bool Rules::is_justified(const Connection& connection, const Pending& pending,
       if (std::holds_alternative<Say>(pending.command))
         return storage_.rooms() >= config_.max_rooms;
       return !pending.was_in_room && connection.rooms.size() >= config_.max_joined;
+    case Refusal::no_broker:  // the broker may have stored a message without responding
+      return !enforces_limits_ || !std::holds_alternative<Say>(pending.command);
     case Refusal::room_full:
       return false;
     case Refusal::no_server:

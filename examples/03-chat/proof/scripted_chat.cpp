@@ -63,7 +63,10 @@ void ScriptedChat::step(core::NodeId node, const Input& input) {
     trace(node, "replies", sim::to_text(reply, 60));
     on_reply(reply);
   }
-  for (const auto& push : ready.pushes) trace(node, "pushes", sim::to_text(push, 60));
+  for (const auto& push : ready.pushes) {
+    trace(node, "pushes", sim::to_text(push, 60));
+    on_push(push);
+  }
   for (const core::SessionId session : ready.closes) on_close(node, session);
 }
 
@@ -93,6 +96,29 @@ void ScriptedChat::on_close(core::NodeId node, core::SessionId session) {
                                                 " was disconnected although nothing had failed"});
 }
 
+void ScriptedChat::on_push(const core::Push<Protocol>& push) {
+  const auto* presence = std::get_if<Presence>(&push.event);
+  if (presence == nullptr || !is_presence_steady_) return;
+  promises_.report(Violation{Rule::presence, "the user list of " + presence->room + " changed to " +
+                                                 label(*presence) + " although nobody had left"});
+}
+
+void ScriptedChat::persist(Host& host, const core::Write<Protocol>& write) {
+  core::Recovered<Protocol>& disk = host.disk;
+  if (write.lane == core::Lane::control) {
+    disk.log.push_back(write);
+    disk.last_control = write.seq;
+    return;
+  }
+  disk.last_bulk = write.seq;
+  if (write.kind == core::WriteKind::begin) host.next_snapshot.clear();
+  host.next_snapshot.insert(host.next_snapshot.end(), write.records.begin(), write.records.end());
+  if (write.kind != core::WriteKind::commit) return;
+  disk.snapshot = host.next_snapshot;
+  disk.covered = write.covers;
+  std::erase_if(disk.log, [&](const auto& old) { return old.seq <= write.covers; });
+}
+
 /// False if nothing is left to do at this time.
 bool ScriptedChat::deliver_one() {
   if (!closing_.empty()) {
@@ -105,10 +131,7 @@ bool ScriptedChat::deliver_one() {
     if (are_disks_paused_ || host.unsynced.empty()) continue;
     const core::Write<Protocol> write = host.unsynced.front();
     host.unsynced.erase(host.unsynced.begin());
-    if (write.lane == core::Lane::control) {  // the whole log is kept instead of snapshots
-      host.disk.log.push_back(write);
-      host.disk.last_control = write.seq;
-    }
+    persist(host, write);
     step(node, core::Persisted{write.lane, write.seq});
     return true;
   }
@@ -259,10 +282,16 @@ void ScriptedChat::heal() {
   partitioned_.reset();
 }
 
-void ScriptedChat::deliver_duplicates() {
-  note("duplicates of all earlier messages between nodes arrived, newest first");
+void ScriptedChat::deliver_duplicates(core::NodeId node) {
+  note("duplicates of all earlier messages to " + label(node) + " arrived, newest first");
   in_flight_.assign(sent_.rbegin(), sent_.rend());
+  std::erase_if(in_flight_, [&](const Packet& packet) { return packet.to != node; });
   run();
+}
+
+void ScriptedChat::set_disk_full(bool is_full) {
+  note(is_full ? "the broker's disk filled up" : "the broker's disk had free space again");
+  step(broker, core::Room{!is_full});
 }
 
 sim::ScriptedRun ScriptedChat::result() const {

@@ -48,6 +48,8 @@ class ScriptedChat {
   void expect_rejection(const Member& member, const Command& command, Refusal reason);
   /// Every open connection has had its responses, or a timeout.
   void expect_no_pending_requests();
+  /// Nobody joins or leaves from now on, so no user list may change.
+  void expect_steady_presence() { is_presence_steady_ = true; }
   void close(const Member& member);
   void set_slow(const Member& member, bool is_slow);
   /// From now on the server may end this connection.
@@ -64,8 +66,9 @@ class ScriptedChat {
   void restore();
   void partition(core::NodeId node);
   void heal();
-  /// Delivers every earlier message between nodes again, newest first.
-  void deliver_duplicates();
+  /// Delivers every earlier message to this node again, newest first.
+  void deliver_duplicates(core::NodeId node);
+  void set_disk_full(bool is_full);
 
   /// Lets time pass, by default for longer than any timeout but the broker's.
   void wait(std::uint32_t ms = 1'500);
@@ -79,6 +82,7 @@ class ScriptedChat {
     std::optional<AnyChat> core;
     core::Recovered<Protocol> disk;
     std::vector<core::Write<Protocol>> unsynced;
+    std::vector<Record> next_snapshot;
     std::uint64_t starts = 0;
   };
 
@@ -94,6 +98,8 @@ class ScriptedChat {
   void step(core::NodeId node, const Input& input);
   void on_reply(const core::Reply<Protocol>& reply);
   void on_close(core::NodeId node, core::SessionId session);
+  void on_push(const core::Push<Protocol>& push);
+  static void persist(Host& host, const core::Write<Protocol>& write);
   bool deliver_one();
   void run();
 
@@ -109,6 +115,7 @@ class ScriptedChat {
   std::deque<std::pair<core::NodeId, core::SessionId>> closing_;
   std::optional<core::NodeId> partitioned_;
   bool are_disks_paused_ = false;
+  bool is_presence_steady_ = false;
 
   std::map<core::SessionId, std::string> names_;  // of the open connections
   std::set<core::SessionId> closable_;

@@ -111,7 +111,7 @@ void slow_consumer(ScriptedChat& chat) {
   chat.post(ann, 1, alps);
   chat.set_slow(bob, true);
   chat.join(bob, alps);
-  const Member pat = chat.enter("Pat", chat.second_server());
+  const Member pat = chat.enter("Pat", first_server);
   chat.post(pat, 5);
   chat.settle();
   chat.set_slow(bob, false);
@@ -163,14 +163,15 @@ void lagging_server(ScriptedChat& chat) {
   chat.post(bob);
   chat.heal();
   chat.settle();
-  chat.deliver_duplicates();
+  chat.deliver_duplicates(ScriptedChat::broker);
+  chat.deliver_duplicates(chat.second_server());
   chat.settle();
   chat.crash(chat.second_server());
   chat.start(chat.second_server());
   const Member again = chat.enter("Bob", chat.second_server(), 6);
   chat.pause_disks();
   chat.post(again, 3);
-  chat.deliver_duplicates();
+  chat.deliver_duplicates(chat.second_server());
   chat.resume_disks();
   chat.settle();
 }
@@ -209,6 +210,9 @@ void size_limits(ScriptedChat& chat) {
   const Member ann = chat.enter("Ann", chat.second_server());
   chat.join(ann, alps);
   chat.expect_rejection(ann, chat.draft(alps), Refusal::too_many_rooms);
+  chat.set_disk_full(true);
+  chat.expect_rejection(ann, chat.draft(), Refusal::no_space);
+  chat.set_disk_full(false);
   chat.post(ann);
   chat.enter("Bob", first_server);
   chat.expect_rejection(chat.connect("Bob", ScriptedChat::broker), Leave{darkroom},
@@ -269,6 +273,20 @@ void broker_outage(ScriptedChat& chat) {
   chat.settle();
 }
 
+void steady_presence(ScriptedChat& chat) {
+  chat.wait();
+  const Member pat = chat.enter("Pat", first_server);
+  chat.enter("Ann", chat.second_server());
+  chat.settle();
+  chat.expect_steady_presence();
+  chat.deliver_duplicates(ScriptedChat::broker);
+  chat.settle();
+  chat.crash(ScriptedChat::broker);
+  chat.start(ScriptedChat::broker);
+  chat.post(pat);
+  chat.settle();
+}
+
 void deleted_room(ScriptedChat& chat) {
   const Member pat = chat.enter("Pat", first_server);
   const Member ann = chat.connect("Ann", chat.second_server());
@@ -300,6 +318,7 @@ void restored_backup(ScriptedChat& chat) {
   chat.post(ann, 2);
   chat.heal();
   chat.settle();
+  chat.set_slow(ann, false);
   chat.post(chat.enter("Pat", first_server, 3));
   chat.settle();
 }
@@ -361,6 +380,8 @@ std::vector<sim::Script> all_scripts() {
   scripts.push_back(script_of("rate-limit", rate_limit, options, always));
   scripts.push_back(script_of("trimmed-history", trimmed_history, options, always));
   scripts.push_back(script_of("broker-outage", broker_outage, options, always));
+  scripts.push_back(script_of("steady-presence", steady_presence, options, always));
+  options.snapshot_bytes = 1;
   options.lost_disks = 1;  // so that the checker accepts a reset
   scripts.push_back(script_of("deleted-room", deleted_room, options, always));
   scripts.push_back(script_of("restored-backup", restored_backup, options, always));

@@ -32,7 +32,7 @@ class Links(LabTest):
         self.assertIn("node-1, node-2 / node-3, node-4: no message passes", told)
         self.assertIn("./lab heal", told)
         self.assertEqual(self.faults(), ["block 3,4", "block 3,4", "block 1,2", "block 1,2"])
-        self.assertIn("whole", self.lab_ok("heal"))
+        self.assertIn("healed", self.lab_ok("heal"))
         self.assertEqual(self.faults(), ["", "", "", ""])
 
     def test_groups_may_be_written_in_other_ways(self):

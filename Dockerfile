@@ -39,10 +39,16 @@ RUN install -d /opt/node \
       *) echo "LAB_LANGUAGE is '${LAB_LANGUAGE}'. Set it to python or typescript, or unset it for C++." >&2; exit 2 ;; \
     esac
 
+# Without the scripts, so that editing a core in Python or TypeScript recompiles nothing.
+FROM lab AS sources
+USER root
+COPY . /src
+RUN find /src/examples '(' -name '*.py' -o -name '*.ts' ')' -delete
+
 FROM lab AS build
 USER root
 WORKDIR /src
-COPY . .
+COPY --from=sources /src .
 # Every system needs these, so the second image takes them from the cache. The classic builder comes by here for an
 # editor's container, too: without LIBRARIES and PROGRAMS nothing is compiled.
 ARG LIBRARIES="core wire wire_json disk flags net api page child"

@@ -49,8 +49,10 @@ export class Playground extends HTMLElement {
     const recording = new Recording(finished);
     const viewer = new Viewer("Replay");
     const [finding] = recording.findings;
-    const title = finding ? `This run breaks ${finding.name}` : "This run breaks no promise";
-    viewer.header.append(element("p", {}, element("strong", {}, title), ". Step back to see how it got here."));
+    const summary = finding
+      ? [element("strong", {}, `This run breaks ${finding.name}`), `: ${finding.text}. Step back to see how.`]
+      : [element("strong", {}, "This run breaks no promise.")];
+    viewer.header.append(element("p", {}, ...summary));
     this.replaceChildren(viewer.element);
     viewer.load(recording, command, finding?.at ?? recording.end);
   }

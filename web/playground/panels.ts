@@ -68,7 +68,8 @@ export class Panels {
 function verdictsAt({ run, system, findings, end }: Recording, now: number) {
   const promises = run.promises.slice(0, run.options.promises);
   const others = findings.filter(({ name, at }) => at <= now && !promises.some((promise) => promise.name === name));
-  const checksLiveness = /^\S+ #\d+ heal\{/m.test(run.plan);
+  // A scripted scenario announces no cluster and ignores its plan, and other findings end a run early.
+  const checksLiveness = /^\S+ #\d+ heal\{/m.test(run.plan) && run.events[0]?.kind === "cluster" && others.length === 0;
   return [...promises, ...others.map(({ name }) => ({ name, sentence: "" }))].map(({ name, sentence }) => {
     const finding = findings.find((one) => one.name === name && one.at <= now)?.text;
     if (finding !== undefined) return { name, sentence, finding, tone: "bad", state: "broken" };

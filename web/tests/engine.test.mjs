@@ -22,7 +22,8 @@ const raft = (plan, more) => run({ system: 'consensus', stage: '3-disk', plan, .
 
 for (const system of systems()) {
   test(`${system}: every stage has the hash of ./lab replay`, async () => {
-    const paths = globSync([`examples/*-${system}/stages/[0-9]*`, `web/modules/variants/${system}/*`]);
+    const stages = globSync(`examples/*-${system}/stages/*/*.cpp`).map((path) => parse(path).dir);
+    const paths = [...stages, ...globSync(`web/modules/variants/${system}/*`)];
     assert.ok(paths.length >= 3);
     const core = { module: system, flags: ['--stage', 'full'] };
     const { stdout: plan } = await execute({ core, args: ['plan', '--seed', '100'] });

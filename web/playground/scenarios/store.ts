@@ -52,7 +52,7 @@ export const store: Record<string, Scenario> = {
         5001ms client 2: ${put(2, "hut.jpg", "one")}`,
       lesson: "Both leaders counted on from the same version, so no later repair can tell which photo is newer.",
       fix: {
-        stage: "full",
+        stage: "3-epochs",
         lesson: "A leader needs a majority's votes and its own epoch, so two writes never share a version.",
       },
     },
@@ -60,15 +60,15 @@ export const store: Record<string, Scenario> = {
 
   "stale-read": {
     ...CLUSTER,
-    stage: "3-bully",
+    stage: "3-epochs",
     title: "Read an old photo at level quorum",
     selected: "n1",
     challenge: {
       task:
         "This stage answers every read from one replica. Have Ann read lake.jpg after Pat was told that a newer photo " +
-        "is saved, both at level quorum. The checker reports at the end of the run.",
+        "is saved, both at level quorum.",
       goal: { promise: "linearizable" },
-      hint: "Partition Node 1. Have Pat write, play until his write is saved, and have Ann read. Then skip to the end.",
+      hint: "Partition Node 1. Have Pat write, play until his write is saved, and have Ann read.",
       solution: `
         3201ms partition{left=[1] for=3600s}
         3300ms client 3: ${put(1, "snow.jpg", "quorum")}

@@ -1,0 +1,230 @@
+// The playgrounds, served under a sub-path by a plain static server.
+import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import { globSync, readFileSync } from 'node:fs';
+import { after, before, describe, test } from 'node:test';
+
+import { inaccessible, SHOTS, THEMES, tabTo, trouble, wider } from './book.mjs';
+import { openSite, tabOf } from './site.mjs';
+
+const TIMEOUT = { timeout: 300_000 };
+
+/** A number moves to that millisecond, and a string presses the button whose name starts with it. */
+const SOLUTIONS = {
+  'lost-reply': ['Step forward', 'Step forward', 'accepted from Broker', 'Drop it'],
+  'split-brain': ['Partition', 5000, 'Pat', 'Write (one)', 'Bob', 'Write (one)'],
+  'two-orders': ['Send a message', 'Bob', 'Send a message'],
+  'figure-8': [
+    ...['Node 3', 'Crash', 'Node 1', 'Time out', 2250, 'Time out', 2880, 'Partition'],
+    ...['Node 3', 'Restart', 3300, 'Time out', 3600, 'Time out'],
+  ],
+};
+
+let site;
+before(async () => {
+  site = await openSite();
+});
+after(() => site.close());
+
+function urlOf(name) {
+  const page = globSync('**/*.md', { cwd: 'src' }).find((path) =>
+    readFileSync(`src/${path}`, 'utf8').includes(`<lab-playground name="${name}"`),
+  );
+  return site.root + page.replace(/md$/, 'html');
+}
+
+/** Opens a playground, and drives it through what both browsers offer. */
+async function openPlayground(tab, name, url = urlOf(name)) {
+  const host = `lab-playground[name="${name}"]`;
+  const idle = () => tab.until((at) => !!document.querySelector(`${at} .pg-frame:not([aria-busy])`), host);
+  await tab.goto('about:blank');
+  await tab.goto(url);
+  if (!url.includes('#')) await tab.run((at) => document.querySelector(at).scrollIntoView(), host);
+  await idle();
+  const move = ([at, step]) => {
+    const playground = document.querySelector(at);
+    if (typeof step === 'number') {
+      Object.assign(playground.querySelector('[type=range]'), { value: step }).dispatchEvent(new Event('input'));
+    } else {
+      const buttons = [...playground.querySelectorAll('button:not([hidden])')];
+      buttons.find((button) => (button.ariaLabel ?? button.textContent).startsWith(step)).click();
+    }
+  };
+  const play = async (...steps) => {
+    for (const step of steps) {
+      await tab.run(move, [host, step]);
+      await idle();
+    }
+  };
+  const text = (selector) => tab.run((at) => document.querySelector(at).textContent, `${host} ${selector}`);
+  const state = () => Promise.all(['.pg-hash', '.pg-clock', 'lab-cluster table', '.pg-notes'].map(text));
+  return { host, play, text, state };
+}
+
+async function inChromium(context, options) {
+  const page = await site.chromium.page(options);
+  context.after(() => page.context().close());
+  page.setDefaultTimeout(120_000);
+  return page;
+}
+
+for (const browser of ['Chromium', 'Firefox']) {
+  describe(browser, () => {
+    let tab;
+    before(async () => {
+      tab = await site.openTab(browser);
+    });
+    after(() => tab.close());
+
+    for (const [name, steps] of Object.entries(SOLUTIONS)) {
+      test(`${name} is solved with the controls, and its fix holds`, TIMEOUT, async () => {
+        const { play, text } = await openPlayground(tab, name);
+        await play('Skip to the end');
+        assert.match(await text('.pg-verdict'), /^Not yet/);
+        await play('Start over', ...steps, 'Skip to the end');
+        assert.match(await text('.pg-verdict'), /^Solved/);
+        await play('Replay on stage', 'Skip to the end');
+        assert.match(await text('.pg-verdict'), /^The fix holds/);
+      });
+    }
+
+    test('rewinding and repeating an action gives an equal hash, and so does its link', TIMEOUT, async () => {
+      const { play, state } = await openPlayground(tab, 'power-cut');
+      const untouched = await state();
+      await play(2000, 'Crash', 6000);
+      const crashed = await state();
+      assert.notEqual(crashed[0], untouched[0]);
+      await play('Rewind to the start', 6000);
+      assert.deepEqual(await state(), crashed);
+      await play('Undo');
+      assert.equal((await state())[0], untouched[0]);
+      await play('Rewind to the start', 2000, 'Crash', 6000, 'Copy link');
+      assert.deepEqual(await state(), crashed);
+      const linked = await openPlayground(tab, 'power-cut', await tab.run(() => location.href));
+      assert.deepEqual(await linked.state(), crashed);
+    });
+  });
+}
+
+test('the downloaded plan has the same hash under ./lab replay', TIMEOUT, async (context) => {
+  const page = await inChromium(context);
+  const { play, text } = await openPlayground(tabOf(page), 'figure-8');
+  await play(...SOLUTIONS['figure-8']);
+  await page.getByText('Plan and trace hash').click();
+  const [download] = await Promise.all([
+    page.waitForEvent('download'),
+    page.getByRole('link', { name: 'plan.txt' }).click(),
+  ]);
+  const [lab, ...words] = (await text('.pg-source p code')).split(' ');
+  const { stdout, stderr } = spawnSync(lab, words.with(-1, await download.path()), { encoding: 'utf8' });
+  assert.ok(stdout.endsWith(`trace hash ${await text('.pg-hash')}\n`), stderr);
+});
+
+test('an invalid link is rejected as text, and the playground still works', TIMEOUT, async (context) => {
+  const page = await inChromium(context);
+  const link = (plan) => `${urlOf('power-cut')}#play=power-cut&stage=2-log&at=0&plan=${encodeURIComponent(plan)}`;
+  for (const [plan, cause] of [
+    ['<img src=x>', /not an action/],
+    ['1ms timeout{node=1}\n'.repeat(5000), /longer than/],
+    ['1ms timeout{node=9}', /only nodes 1 to 3/],
+  ]) {
+    const { play, text } = await openPlayground(tabOf(page), 'power-cut', link(plan));
+    assert.match(await text('.pg-notice'), cause);
+    await play('Crash');
+    assert.match(await text('.pg-latest'), /Node 1 crashes/);
+  }
+  const write = '500ms client 1: ask{number=1 command=client_request{operation=put{key="k" value="<img src=x>"}}}';
+  const { play, text } = await openPlayground(tabOf(page), 'power-cut', link(write));
+  await play('Skip to the end');
+  assert.match(await text('.pg-notes'), /<img src=x>/);
+  assert.deepEqual(trouble(page), []);
+});
+
+test('the introduction plays by itself, and one click kills a worker', TIMEOUT, async (context) => {
+  const page = await inChromium(context, { size: [1280, 720] });
+  await page.goto(site.root);
+  await page.locator('.pg-clock', { hasText: '1.20 s' }).waitFor();
+  const kill = page.getByRole('button', { name: 'Kill Worker 1' });
+  const { y, height } = await kill.boundingBox();
+  assert.ok(y + height < 720, 'the button is on the first screen');
+  await kill.click();
+  await page.getByRole('button', { name: 'Worker 1 crashed' }).waitFor();
+  await page.getByText('Solved.').waitFor();
+});
+
+test('a message is dropped by keyboard, and the keys do not turn the page', TIMEOUT, async (context) => {
+  const page = await inChromium(context);
+  const { host, play, text } = await openPlayground(tabOf(page), 'power-cut');
+  await play(100);
+  await page.locator(`${host} [type=range]`).focus();
+  for (let ms = 0; ms < 20; ms++) await page.keyboard.press('ArrowRight');
+  await page.locator(`${host} summary`).first().focus();
+  for (const target of ['.lab-packet', '.pg-actions button']) {
+    await tabTo(page, target);
+    await page.keyboard.press('Enter');
+  }
+  await page.locator(`${host} .pg-frame:not([aria-busy])`).waitFor();
+  assert.match(await text('.pg-latest'), /from Node 1 to Node 2 is dropped/);
+  assert.equal(await page.locator(`${host} .pg-actions :focus`).count(), 1);
+});
+
+test('with reduced motion, nothing starts by itself and playing goes step by step', TIMEOUT, async (context) => {
+  const page = await inChromium(context);
+  await page.emulateMedia({ reducedMotion: 'reduce' });
+  const { play, text } = await openPlayground(tabOf(page), 'kill-a-worker');
+  assert.equal(await text('.pg-clock'), '1.20 s');
+  await play('Step forward');
+  const next = await text('.pg-clock');
+  await play(1200);
+  const first = await page.evaluate(() => {
+    const clock = document.querySelector('.pg-clock');
+    document.querySelector('.pg-play').click();
+    return new Promise((resolve) =>
+      new MutationObserver(() => resolve(clock.textContent)).observe(clock, { childList: true }),
+    );
+  });
+  assert.equal(first, next);
+});
+
+for (const [index, theme] of THEMES.entries()) {
+  test(`a solved challenge is accessible in the theme ${theme}`, TIMEOUT, async (context) => {
+    const page = await inChromium(context, { size: [index % 2 ? 1280 : 390, 900] });
+    await page.addInitScript(
+      (name) => location.protocol === 'http:' && localStorage.setItem('mdbook-theme', name),
+      theme,
+    );
+    for (const name of ['figure-8', Object.keys(SOLUTIONS)[index % 3]]) {
+      const { host, play } = await openPlayground(tabOf(page), name);
+      await play(...SOLUTIONS[name], 'Skip to the end');
+      await page.locator(host).screenshot({ path: `${SHOTS}/playground-${name}-${theme}.png` });
+      assert.deepEqual([...trouble(page), ...(await inaccessible(page)), ...(await wider(page))], []);
+    }
+  });
+}
+
+test('the print page waits for every picture, and prints no controls', TIMEOUT, async (context) => {
+  const page = await inChromium(context);
+  await page.addInitScript(() => {
+    window.print = () => {
+      window.missing = document.querySelectorAll('lab-playground:not(:has(.lab-member))').length;
+    };
+  });
+  await page.goto(`${site.root}print.html`);
+  await page.waitForFunction(() => 'missing' in window);
+  assert.equal(await page.evaluate(() => window.missing), 0);
+  await page.emulateMedia({ media: 'print' });
+  assert.equal(await page.locator('.pg-button:visible').count(), 0);
+  assert.equal(await page.locator('lab-cluster:visible').count(), await page.locator('lab-playground').count());
+  await page.locator('lab-playground[name="figure-8"]').screenshot({ path: `${SHOTS}/playground-print.png` });
+});
+
+for (const file of ['playground.js', 'queue.wasm']) {
+  test(`a playground says so while ${file} is not built, and appears once it is`, TIMEOUT, async (context) => {
+    const page = await inChromium(context);
+    await page.context().route(`**/web/${file}`, (route) => route.fulfill({ status: 404 }));
+    await page.goto(site.root);
+    await page.getByText('is not built yet').waitFor();
+    await page.context().unrouteAll();
+    await page.getByRole('button', { name: 'Kill Worker 1' }).waitFor();
+  });
+}

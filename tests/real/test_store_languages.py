@@ -31,7 +31,7 @@ class Dashboard(test_store.StoreTest):
 
     def test_it_shows_the_replicas_of_a_core_that_reports_nothing(self):
         version = self.nodes[3].put_until_done("alps", "lake.jpg", "?level=all")
-        self.assertIn(b"<lab-copies", self.nodes[3].ask("GET", "/")[2])
+        self.assertIn(b"<lab-cluster", self.nodes[3].ask("GET", "/")[2])
         others = [{"id": 1, "version": version}, {"id": 2, "version": version}]
         self.assertEqual(self.nodes[3].ask_json("GET", "/copies")["copies"],
                          [{"key": "alps", "version": version, "deleted": False, "others": others}])

@@ -3,7 +3,7 @@ import type { Data, Event } from "../engine/events.ts";
 import { type Actor, actorOf, type Cast, type Note, numberOf } from "./systems/system.ts";
 
 export interface Outage {
-  kind: "crashed" | "paused" | "partitioned";
+  kind: "crashed" | "frozen" | "partitioned";
   /** For a partition, one of its sides. */
   actors: Actor[];
   from: number;
@@ -32,7 +32,7 @@ export function outagesOf(events: Event[]): Outage[] {
     if (data.type === "partition") {
       outages.push({ kind: "partitioned", actors: data.left.map((node: number) => `n${node}`), ...span });
     } else if (data.type === "pause" || data.type === "client-pause") {
-      outages.push({ kind: "paused", actors: [targetOf(data)], ...span });
+      outages.push({ kind: "frozen", actors: [targetOf(data)], ...span });
     } else if (data.type === "heal") {
       for (const outage of outages) if (outage.kind !== "crashed") outage.to = Math.min(outage.to, at);
     }
@@ -45,7 +45,7 @@ export function faultNotes(outages: Outage[], { run, name }: Cast): Note[] {
     const who = list.format(actors.toSorted((a, b) => numberOf(a) - numberOf(b)).map(name));
     const [begins, ends] = {
       crashed: [`${who} crashes.`, `${who} restarts.`],
-      paused: [`${who} freezes.`, `${who} resumes, unaware that time has passed.`],
+      frozen: [`${who} freezes.`, `${who} resumes, unaware that time has passed.`],
       partitioned: [`A partition separates ${who} from the other nodes.`, `The partition around ${who} heals.`],
     }[kind];
     return [

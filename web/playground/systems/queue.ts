@@ -55,6 +55,14 @@ class QueueObserver implements Observer {
     if (kind === "down" || data?.work?.type === "finish") this.#working.delete(actor);
     if (!data) return;
     if (kind === "connect") this.#sessions.set(data.session, actor);
+    if (data.work?.type === "produce") {
+      const { length } = data.work.tasks;
+      this.#say({
+        at,
+        actor,
+        text: `${this.#cast.name(actor)} uploads ${length === 1 ? "a photo" : `${length} photos`}.`,
+      });
+    }
     if (data.type === "begin") this.#working.set(actor, nameOf(data.task.task, data.task.payload));
     if (data.type === "start" && recovered(data).length === 0) this.#forget(at);
     if (data.type === "request") this.#requests.set(`${data.session} ${data.request}`, data.command);

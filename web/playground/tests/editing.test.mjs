@@ -40,7 +40,7 @@ test('a fault lasts until the reader ends it', async () => {
   );
   assert.deepEqual(spans(recording), [
     'crashed n1 2001-2401',
-    'paused c1 2101-2501',
+    'frozen c1 2101-2501',
     'partitioned n2 2201-2301',
     'partitioned n2,n3 2301-2601',
   ]);

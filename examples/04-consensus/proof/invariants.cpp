@@ -36,7 +36,7 @@ void Invariants::check(const Step& step) {
   }
   if (raft.role() == Role::leader && before.role != Role::leader) check_new_leader(step, before);
   if (raft.role() == Role::leader && before.role == Role::leader) check_progress(step, before);
-  if (step.received<TimeoutNow>() && raft.current_term() != before.term) ++transfers_;
+  if (step.received<TimeoutNow>() != nullptr && raft.current_term() != before.term) ++transfers_;
   check_new_entries(step, before);
   if (raft.commit_index() > before.commit_index) check_commit(step, before);
   check_members(step, before);

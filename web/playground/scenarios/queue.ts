@@ -83,14 +83,14 @@ export const queue: Record<string, Scenario> = {
     stage: "2-lease",
     title: "Acknowledge someone else's photo",
     challenge: {
-      task: "A lease lasts three seconds. Make the broker accept an acknowledgement from a worker whose lease has expired.",
+      task: "A lease lasts three seconds. Make the broker accept an acknowledgment from a worker whose lease has expired.",
       goal: { promise: "stale-lease-refused" },
       hint: "Freeze Worker 1, play until its photo goes to Worker 2, and resume it before Worker 2 finishes.",
       solution: "1501ms client-pause{client=1 for=3200ms}",
       lesson: "The broker checked only the task's ID, so it deleted a task that the late worker no longer held.",
       fix: {
         stage: "3-fencing",
-        lesson: "Each lease has its own token, so the broker rejects the late acknowledgement.",
+        lesson: "Each lease has its own token, so the broker rejects the late acknowledgment.",
       },
     },
   },

@@ -63,7 +63,8 @@ export class Workspace {
       watch(key, () => replaceText(view, load(key) ?? starter));
     }
     for (const [name, text] of Object.entries(version.support)) {
-      if (/_(support|test)\./.test(name)) this.#add(name, `${name} (read-only)`, text, this.#readOnly);
+      if (name.includes("_support.")) this.#add(name, `${name} (read-only)`, text, this.#readOnly);
+      if (name.includes("_test.")) this.#add(name, "tests (for all languages)", text, this.#readOnly);
     }
   }
 

@@ -23,6 +23,7 @@ export class Brief {
   readonly #challenge: Challenge;
   readonly #viewer: Viewer;
   readonly #stage = element("code", {});
+  readonly #task = element("p", { className: "pg-task" });
   readonly #title = element("strong", {});
   readonly #text = element("span", {});
   readonly #next = button("", () => {}, "pg-button pg-primary");
@@ -33,7 +34,7 @@ export class Brief {
     this.#scenario = scenario;
     this.#challenge = challenge;
     this.#listener = listener;
-    const { task, hint, shortcut } = challenge;
+    const { hint, shortcut } = challenge;
     const solve = button(
       shortcut ?? "Play a solution",
       listener.onSolution,
@@ -49,7 +50,7 @@ export class Brief {
     const stage = element("span", { className: "pg-stage" }, "stage ", this.#stage);
     viewer.header.append(
       element("p", { className: "pg-title" }, kicker, " ", element("strong", {}, scenario.title), " ", stage),
-      element("p", { className: "pg-task" }, task),
+      this.#task,
       shortcut ? solve : help,
     );
     viewer.verdict.append(element("p", { role: "status" }, this.#title, " ", this.#text), this.#next);
@@ -57,7 +58,9 @@ export class Brief {
 
   draw(stage: string, recording: Recording, now: number): void {
     const verdict = this.#verdict(stage, recording, now);
+    const { task, fix } = this.#challenge;
     setText(this.#stage, stage);
+    setText(this.#task, stage === fix?.stage ? `This stage has the fix. On the previous one, the task was: ${task}` : task);
     setAttribute(this.#viewer.verdict, "data-tone", verdict?.tone);
     setText(this.#title, verdict?.title);
     setText(this.#text, verdict?.text);

@@ -108,8 +108,10 @@ export class Recording implements Cast {
     const observer = this.system.observe(this, (note) => notes.push(note));
     for (const event of this.run.events) if (event.at <= this.end) observer.see(event);
     observer.see({ at: this.end, kind: "note" });
-    for (const { at, name } of this.findings)
-      notes.push({ at, tone: "bad", text: `The checker reports ${name} as broken.` });
+    for (const { at, name } of this.findings) {
+      const sentence = this.run.promises.find((promise) => promise.name === name)?.sentence;
+      notes.push({ at, tone: "bad", text: `The checker reports ${name} as broken${sentence ? `: ${sentence}` : "."}` });
+    }
     return notes.filter(({ at }) => at <= this.end).sort((a, b) => a.at - b.at);
   }
 

@@ -4,6 +4,7 @@ the end."""
 
 import asyncio
 import json
+import os
 import sys
 
 from kosoku import FailureError, run_fuzzingclient
@@ -22,3 +23,5 @@ async def main() -> None:
 
 if __name__ == "__main__":
     asyncio.run(main())
+    sys.stdout.flush()
+    os._exit(0)  # kosoku's native threads are still running, and can abort the interpreter while it shuts down

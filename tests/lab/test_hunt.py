@@ -133,7 +133,7 @@ class Hunt(unittest.TestCase):
         self.assertEqual({name: (self.root / name).read_text() for name in FILES}, before)
         self.assertEqual(
             sorted(file.name for file in (self.root / "examples").iterdir()),
-            ["queue_sim.cpp", "rule.cpp"],
+            ["queue", "queue_sim.cpp", "rule.cpp"],
         )
 
     def test_only_what_the_diff_touches_is_compiled_again(self):

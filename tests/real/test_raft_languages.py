@@ -52,7 +52,7 @@ class InPython(ClusterTest):
         wait_for(lambda: node.get_once("alps", "?consistency=stale") == b"lake", "the follower to apply it")
         [*_, entry] = [one for one in node.ask_json("GET", "/log")["entries"] if one["change"] == "alps = lake"]
         wait_for(lambda: node.cluster()["commit_index"] >= entry["index"], "the dashboard to show the commit")
-        self.assertIn(b"<lab-picture", node.ask("GET", "/")[2])
+        self.assertIn(b"<lab-cluster", node.ask("GET", "/")[2])
 
         for path, headers in (("/sessions", {}), ("/kv/a/append", {"Raft-Session": "1", "Raft-Sequence": "1"})):
             status, _, body = node.ask("POST", path, None, headers)

@@ -44,6 +44,7 @@ for (const scheme of ['light', 'dark']) {
           ...(await inaccessible(page)),
         ];
         found.push(...wrong.map((problem) => `${url}: ${problem}`));
+        if (url === '/print.html') continue; // the whole book is too tall for a screenshot
         await shot(page, `${url.slice(1, -5).replaceAll('/', '-')}-${device}-${scheme}`);
       }
       assert.deepEqual([...found, ...trouble(page)], []);

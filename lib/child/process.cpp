@@ -35,19 +35,21 @@ std::expected<Pipe, std::string> make_pipe() {
   return Pipe{ends[0], ends[1]};
 }
 
-void close_from(int first, int kept = -1) {
+void close_from(int first) {
+#ifdef CLOSE_RANGE_CLOEXEC  // one call instead of thousands, since Linux 5.9
+  if (::close_range(static_cast<unsigned>(first), ~0U, 0) == 0) return;
+#endif
   const int most = static_cast<int>(std::min(::sysconf(_SC_OPEN_MAX), 65'536L));
-  for (int fd = first; fd < most; ++fd) {
-    if (fd != kept) ::close(fd);
-  }
+  for (int fd = first; fd < most; ++fd) ::close(fd);
 }
 
 /// Waits for the end of the program that it was started by, and takes its group along. It holds no
 /// file but its pipe, so that no one waits for it.
 [[noreturn]] void guard(int pipe) {
-  close_from(0, pipe);
+  ::dup2(pipe, STDIN_FILENO);
+  close_from(STDIN_FILENO + 1);
   char byte = 0;
-  while (::read(pipe, &byte, 1) < 0 && errno == EINTR) {
+  while (::read(STDIN_FILENO, &byte, 1) < 0 && errno == EINTR) {
   }
   ::kill(0, SIGKILL);
   ::_exit(0);
@@ -156,8 +158,9 @@ std::expected<std::string, std::string> Process::ask(std::string_view line) {
   std::size_t end = std::string::npos;
   while (!rest.empty() || end == std::string::npos) {
     const std::size_t searched = received_.size();
-    auto done = wait_until(until, !rest.empty());
-    if (done && !rest.empty()) done = write_some(rest);
+    Done done = rest.empty() ? Done() : write_some(rest);
+    if (done && (!rest.empty() || end == std::string::npos))
+      done = wait_until(until, !rest.empty());
     if (done) done = read_some();
     if (!done) return std::unexpected(std::move(done).error());
     if (end == std::string::npos) end = received_.find('\n', searched);

@@ -1,6 +1,6 @@
-// Several seeds at once, each group in a process of its own. What kills such a process (an
-// assertion, a wild pointer, a loop without end) is the violation of the seed that it was running;
-// the others go on.
+// Runs seeds in parallel. Of N worker processes, each takes every Nth seed, so it starts a core's
+// interpreters only once. If a worker dies (an assertion, a wild pointer, an endless loop), that is
+// the violation of its current seed, and a new worker continues after it.
 #include <poll.h>
 #include <sys/time.h>
 #include <sys/wait.h>
@@ -20,17 +20,12 @@
 namespace sim {
 namespace {
 
-constexpr std::uint64_t max_group = 50;
-
 struct Worker {
   pid_t pid = 0;
   int results = -1;             // the pipe's end to read from
   std::FILE* errors = nullptr;  // its stderr
-  Seeds seeds;
-  std::uint32_t max_seconds = 0;
-  std::uint64_t received = 0;
+  std::uint64_t next = 0;       // the position in the campaign of the seed that it is running
   std::string buffer;
-  bool unwanted = false;  // killed by the campaign: what it did not say is not missed
 };
 
 void write_all(int out, std::string_view bytes) {
@@ -66,20 +61,13 @@ std::optional<RunResult> unpack(std::string& buffer) {
   return std::move(*result);
 }
 
-[[noreturn]] void work(const Worker& worker, int out, const RunSeed& run) {
-  ::dup2(::fileno(worker.errors), STDERR_FILENO);
-  for (std::uint64_t i = 0; i < worker.seeds.count(); ++i) {
-    const itimerval limit{{0, 0}, {worker.max_seconds, 0}};
-    ::setitimer(ITIMER_VIRTUAL, &limit, nullptr);
-    write_all(out, packed(run(worker.seeds.first + i)));
-  }
-  std::_Exit(0);
-}
-
-/// All that a worker said on stderr, up to a limit.
+/// The end of what a worker wrote to stderr during its last seed.
 std::string all_words(std::FILE* errors) {
-  std::string text(16 << 10, '\0');
-  if (std::fseek(errors, 0, SEEK_SET) != 0) return "its output cannot be read";
+  constexpr int max_bytes = 16 << 10;
+  std::string text(max_bytes, '\0');
+  if (std::fseek(errors, -max_bytes, SEEK_END) != 0 && std::fseek(errors, 0, SEEK_SET) != 0) {
+    return "its output cannot be read";
+  }
   text.resize(std::fread(text.data(), 1, text.size(), errors));
   while (text.ends_with('\n')) text.pop_back();
   return text;
@@ -97,16 +85,14 @@ std::string last_words(std::FILE* errors) {
   return "it printed nothing";
 }
 
-RunResult obituary(const Worker& worker, int status) {
+RunResult obituary(const Worker& worker, int status, std::uint32_t max_seconds) {
   RunResult result;
-  result.seed = worker.seeds.first + worker.received;
   result.what = last_words(worker.errors);
   if (WIFSIGNALED(status) && WTERMSIG(status) == SIGABRT) {
     result.checker = "abort";
   } else if (WIFSIGNALED(status) && WTERMSIG(status) == SIGVTALRM) {
     result.checker = "hang";
-    result.what =
-        "still running after " + std::to_string(worker.max_seconds) + " s of processor time";
+    result.what = "still running after " + std::to_string(max_seconds) + " s of processor time";
   } else if (WIFEXITED(status) && WEXITSTATUS(status) == core_failed) {
     result.checker = "core";
     result.what = all_words(worker.errors);
@@ -124,38 +110,26 @@ class Campaign {
  public:
   Campaign(Seeds seeds, std::uint32_t jobs, Until until, const RunSeed& run,
            const Progress& progress, std::uint32_t max_seconds)
-      : jobs_(jobs == 0 ? processors() : jobs),
+      : first_(seeds.first),
+        end_(seeds.count()),
+        jobs_(jobs == 0 ? processors() : jobs),
         until_(until),
         run_(run),
         progress_(progress),
-        max_seconds_(max_seconds) {
-    const std::uint64_t group =
-        std::clamp<std::uint64_t>(seeds.count() / (4 * jobs_), 1, max_group);
-    for (std::uint64_t done = 0; done < seeds.count();) {
-      const std::uint64_t count = std::min(group, seeds.count() - done);
-      const std::uint64_t first = seeds.first + done;
-      waiting_.push_back({first, first + count - 1});
-      done += count;
-    }
-    std::ranges::reverse(waiting_);
-  }
+        max_seconds_(max_seconds) {}
 
   std::vector<RunResult> run() {
-    while (!waiting_.empty() || !workers_.empty()) {
-      while (!waiting_.empty() && workers_.size() < jobs_) start();
-      listen();
-    }
+    for (std::uint64_t position = 0; position < std::min(jobs_, end_); ++position) start(position);
+    while (!workers_.empty()) listen();
     std::vector<RunResult> results;
-    for (auto& [seed, result] : results_) results.push_back(std::move(result));
+    for (auto& [position, result] : results_) results.push_back(std::move(result));
     return results;
   }
 
  private:
-  void start() {
+  void start(std::uint64_t position) {
     Worker worker;
-    worker.seeds = waiting_.back();
-    worker.max_seconds = max_seconds_;
-    waiting_.pop_back();
+    worker.next = position;
     int ends[2];
     worker.errors = std::tmpfile();
     core::require(worker.errors != nullptr, "cannot make a temporary file");
@@ -165,11 +139,24 @@ class Campaign {
     core::require(worker.pid >= 0, "cannot start a process");
     if (worker.pid == 0) {
       ::close(ends[0]);
-      work(worker, ends[1], run_);
+      work(worker, ends[1]);
     }
     ::close(ends[1]);
     worker.results = ends[0];
     workers_.push_back(std::move(worker));
+  }
+
+  [[noreturn]] void work(const Worker& worker, int out) const {
+    ::dup2(::fileno(worker.errors), STDERR_FILENO);
+    for (std::uint64_t position = worker.next; position < end_; position += jobs_) {
+      // A failure is reported with the output of its own seed only.
+      core::require(::ftruncate(STDERR_FILENO, 0) == 0, "cannot empty a temporary file");
+      ::lseek(STDERR_FILENO, 0, SEEK_SET);
+      const itimerval limit{{0, 0}, {max_seconds_, 0}};
+      ::setitimer(ITIMER_VIRTUAL, &limit, nullptr);
+      write_all(out, packed(run_(first_ + position)));
+    }
+    std::_Exit(0);
   }
 
   void listen() {
@@ -181,8 +168,9 @@ class Campaign {
     }
     for (std::size_t i = ready.size(); i-- > 0;) {
       if (ready[i].revents == 0 || read_from(workers_[i])) continue;
-      bury(workers_[i]);
+      Worker ended = std::move(workers_[i]);
       workers_.erase(workers_.begin() + static_cast<std::ptrdiff_t>(i));
+      bury(ended);
     }
   }
 
@@ -194,31 +182,25 @@ class Campaign {
     if (count == 0) return false;
     worker.buffer.append(bytes, static_cast<std::size_t>(count));
     while (auto result = unpack(worker.buffer)) {
-      if (worker.unwanted) return false;
-      ++worker.received;
-      keep(std::move(*result));
+      if (worker.next >= end_) break;
+      keep(worker, std::move(*result));
     }
     return true;
   }
 
-  void keep(RunResult result) {
-    const std::uint64_t seed = result.seed;
+  void keep(Worker& worker, RunResult result) {
+    const std::uint64_t position = worker.next;
     const bool violated = result.violated();
     const bool is_last = until_ == Until::first_violation || result.checker == "core";
+    worker.next += jobs_;
     violations_ += violated ? 1 : 0;
-    results_.emplace(seed, std::move(result));
+    results_.emplace(position, std::move(result));
     progress_(results_.size(), violations_);
-    if (violated && is_last) forget_beyond(seed);
-  }
-
-  /// Seeds below go on, so that the lowest that is violated is the same however many run at once.
-  void forget_beyond(std::uint64_t seed) {
-    std::erase_if(waiting_, [&](const Seeds& seeds) { return seeds.first > seed; });
-    results_.erase(results_.upper_bound(seed), results_.end());
-    for (Worker& worker : workers_) {
-      if (worker.seeds.first + worker.received <= seed) continue;
-      worker.unwanted = true;
-      ::kill(worker.pid, SIGKILL);
+    // Lower seeds go on, so the lowest violation does not depend on the number of workers.
+    if (violated && is_last) end_ = position + 1;
+    results_.erase(results_.lower_bound(end_), results_.end());
+    for (const Worker& other : workers_) {
+      if (other.next >= end_) ::kill(other.pid, SIGKILL);
     }
   }
 
@@ -226,21 +208,23 @@ class Campaign {
     int status = 0;
     while (::waitpid(worker.pid, &status, 0) < 0 && errno == EINTR) {
     }
-    if (worker.received < worker.seeds.count() && !worker.unwanted) {
-      const std::uint64_t next = worker.seeds.first + worker.received + 1;
-      if (next <= worker.seeds.last) waiting_.push_back({next, worker.seeds.last});
-      keep(obituary(worker, status));  // which may be the first violation: then no other is run
+    if (worker.next < end_) {
+      RunResult result = obituary(worker, status, max_seconds_);
+      result.seed = first_ + worker.next;
+      keep(worker, std::move(result));
     }
     ::close(worker.results);
     std::fclose(worker.errors);
+    if (worker.next < end_) start(worker.next);
   }
 
+  std::uint64_t first_;  // the seed at position 0
+  std::uint64_t end_;    // results from this position on are not needed
   std::uint64_t jobs_;
   Until until_;
   const RunSeed& run_;
   const Progress& progress_;
   std::uint32_t max_seconds_;
-  std::vector<Seeds> waiting_;  // the next is the last
   std::vector<Worker> workers_;
   std::map<std::uint64_t, RunResult> results_;
   std::uint64_t violations_ = 0;

@@ -1,9 +1,12 @@
 #include "sim/campaign.hpp"
 
 #include <gtest/gtest.h>
+#include <unistd.h>
 
 #include <csignal>
+#include <set>
 
+#include "sim/campaign_progress.hpp"
 #include "wire/json_value.hpp"
 
 namespace sim {
@@ -61,6 +64,30 @@ TEST(CampaignTest, TellsHowFarItIs) {
   EXPECT_EQ(told.back(), (std::pair<std::uint64_t, std::uint64_t>{10, 3}));
 }
 
+TEST(CampaignTest, LogsProgressOnlyDuringALongCampaign) {
+  constexpr std::uint64_t interval = ProgressText::log_interval_ms;
+  ProgressText log(ProgressText::Style::log, 50);
+  EXPECT_EQ(log.update(1, 0, interval - 1), "");
+  EXPECT_EQ(log.update(2, 1, interval), "progress: 2 of 50 seeds, 1 failed\n");
+  EXPECT_EQ(log.update(3, 1, interval + 1), "");
+  EXPECT_EQ(log.update(4, 1, 2 * interval), "progress: 4 of 50 seeds, 1 failed\n");
+  EXPECT_EQ(log.finish(), "");
+  EXPECT_EQ(ProgressText(ProgressText::Style::none, 50).update(2, 1, interval), "");
+}
+
+TEST(CampaignTest, StartsOneProcessForEachJob) {
+  const RunSeed run = [](std::uint64_t seed) {
+    RunResult result = result_of(seed);
+    result.hash = static_cast<std::uint64_t>(::getpid());
+    return result;
+  };
+  std::set<std::uint64_t> processes;
+  for (const RunResult& result : run_seeds({0, 299}, 2, Until::all_done, run, silent)) {
+    processes.insert(result.hash);
+  }
+  EXPECT_EQ(processes.size(), 2U);
+}
+
 TEST(CampaignTest, AProcessThatDiesCostsItsSeedAlone) {
   const RunSeed run = [](std::uint64_t seed) {
     if (seed == 3 || seed == 4) std::raise(SIGKILL);
@@ -77,6 +104,7 @@ TEST(CampaignTest, AProcessThatDiesCostsItsSeedAlone) {
 
 TEST(CampaignTest, TheLastWordsOfAProcessAreToldOfItsSeed) {
   const RunSeed run = [](std::uint64_t seed) {
+    if (seed == 1) std::fprintf(stderr, "debugging output of an earlier seed\n");
     if (seed == 2) {
       std::fprintf(stderr, "\n=====\nthe end is near\n");
       std::abort();
@@ -185,6 +213,15 @@ TEST(PromisesTest, EachIsCountedByItself) {
   EXPECT_EQ(to_lines(reports, results.size(), 1), lines);
   EXPECT_TRUE(to_json_line("toy", summarize(results), 1, reports)
                   .contains("\"seeds_that_broke\":{\"a\":0,\"b\":2}"));
+}
+
+TEST(PromisesTest, ACoresErrorIsReportedAfterMuchDebuggingOutput) {
+  const auto run = [](std::uint64_t) -> RunResult {
+    std::fprintf(stderr, "%s\nthe core is gone\n", std::string(100'000, '.').c_str());
+    std::_Exit(core_failed);
+  };
+  const auto results = run_seeds({0, 0}, 1, Until::all_done, run, silent);
+  EXPECT_TRUE(results.at(0).what.ends_with("\nthe core is gone"));
 }
 
 TEST(PromisesTest, AProcessThatLosesItsCoreIsTheLast) {

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "sim/campaign.hpp"
+#include "sim/campaign_progress.hpp"
 #include "sim/events.hpp"
 #include "sim/explain.hpp"
 #include "sim/trace_hash.hpp"
@@ -145,22 +146,25 @@ class Runner {
     return replay(failure.plan, arguments_.until.value_or(until));
   }
 
+  ProgressText::Style progress_style() const {
+    if (::isatty(STDERR_FILENO) == 1) return ProgressText::Style::terminal;
+    const bool is_for_programs = arguments_.json || arguments_.command == Command::hashes;
+    return is_for_programs ? ProgressText::Style::none : ProgressText::Style::log;
+  }
+
   std::vector<RunResult> run_all(Hashing hashing) const {
-    const std::uint64_t count = arguments_.seeds->count();
-    const bool shown = ::isatty(STDERR_FILENO) == 1;
+    ProgressText progress(progress_style(), arguments_.seeds->count());
+    const std::uint64_t start = real_milliseconds();
     auto results = run_seeds(
         *arguments_.seeds, arguments_.jobs,
         arguments_.first ? Until::first_violation : Until::all_done,
         [&](std::uint64_t seed) { return run_seed(seed, hashing); },
         [&](std::uint64_t done, std::uint64_t violations) {
-          if (!shown) return;
-          std::fprintf(stderr, "\r%llu of %llu seeds, %llu broken promises",
-                       static_cast<unsigned long long>(done),
-                       static_cast<unsigned long long>(count),
-                       static_cast<unsigned long long>(violations));
+          const std::uint64_t elapsed_ms = real_milliseconds() - start;
+          std::fputs(progress.update(done, violations, elapsed_ms).c_str(), stderr);
         },
         arguments_.seed_seconds);
-    if (shown) std::fprintf(stderr, "\r\033[K");
+    std::fputs(progress.finish().c_str(), stderr);
     return results;
   }
 

@@ -235,7 +235,8 @@ def _command(
         raise Failed(f"{command} exited with {status} before Ctrl-C: {output[-200:]}")
     if interrupted and status in (-signal.SIGINT, 128 + signal.SIGINT):
         status = 0
-    return status, [line.rstrip() for line in place.as_told(output).splitlines()]
+    lines = place.as_told(output).splitlines()
+    return status, [line.rstrip() for line in lines if not line.startswith("progress: ")]  # only on a slow machine
 
 
 @contextmanager

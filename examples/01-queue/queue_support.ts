@@ -111,6 +111,8 @@ export function serve(CoreClass: new (config: Config, seed: bigint) => Core): vo
     console.error(`  ./lab up queue --core 'node "${process.argv[1]}"'`);
     process.exit(1);
   }
+  // The host kills this process, so Node would never save its cache. With it, restarts skip stripping types.
+  if (process.env.NODE_COMPILE_CACHE) process.getBuiltinModule("node:module").flushCompileCache();
   console.log = console.error; // console.log() in a handler must not corrupt the protocol
   let core: Core | undefined;
   createInterface({ input: process.stdin }).on("line", (text) => {

@@ -231,6 +231,8 @@ export function run(makeNode: (config: Config) => Node): void {
     console.log(`  ./lab up chat --core ${core}\n  ./lab sim chat --core ${core} --seeds 0..19`);
     return;
   }
+  // The host kills this process, so Node would never save its cache. With it, restarts skip stripping types.
+  if (process.env.NODE_COMPILE_CACHE) process.getBuiltinModule("node:module").flushCompileCache();
   console.log = console.error; // console.log() in a handler must not corrupt the protocol
   let node: Node | undefined;
   const { createInterface } = process.getBuiltinModule("node:readline");

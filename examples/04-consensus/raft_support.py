@@ -175,27 +175,27 @@ class Server(ABC):
             case "timeout":
                 self._expire()
         self._flush(ready)
-        oldest_client = next((deadline for deadline, _ in self._clients.values()), None)
-        deadlines = [deadline for deadline in (self._timer_us, oldest_client) if deadline is not None]
-        return {"ready": ready, "next_timeout": str(min(deadlines))} if deadlines else {"ready": ready}
+        deadline = self._timer_us
+        if self._clients:
+            oldest, _ = next(iter(self._clients.values()))
+            deadline = oldest if deadline is None else min(deadline, oldest)
+        return {"ready": ready} if deadline is None else {"ready": ready, "next_timeout": str(deadline)}
 
     def _receive(self, sender: int, message: Json) -> None:
-        def number(name: str) -> int:
-            return int(message.get(name, 0))
-
-        term = number("term")
-        match message["type"]:
-            case "request_vote":
-                self.on_request_vote(sender, RequestVote(term, number("last_log_index"), number("last_log_term")))
-            case "voted":
-                self.on_request_vote_reply(sender, RequestVoteReply(term, message["granted"]))
-            case "append_entries":
-                previous = number("prev_log_index"), number("prev_log_term")
-                entries = _decode_entries(message["entries"])
-                self.on_append_entries(sender, AppendEntries(term, *previous, entries, number("leader_commit")))
-            case "appended" | "mismatch" | "stale" as kind:
-                reply = AppendEntriesReply(term, kind == "appended", number("match_index"), number("prev_log_index"))
-                self.on_append_entries_reply(sender, reply)
+        kind, term = message["type"], int(message.get("term", 0))
+        if kind == "append_entries":
+            index, index_term = int(message["prev_log_index"]), int(message["prev_log_term"])
+            entries, commit = _decode_entries(message["entries"]), int(message["leader_commit"])
+            self.on_append_entries(sender, AppendEntries(term, index, index_term, entries, commit))
+        elif kind in ("appended", "mismatch", "stale"):
+            match_index, conflict_index = int(message.get("match_index", 0)), int(message.get("prev_log_index", 0))
+            reply = AppendEntriesReply(term, kind == "appended", match_index, conflict_index)
+            self.on_append_entries_reply(sender, reply)
+        elif kind == "request_vote":
+            request = RequestVote(term, int(message["last_log_index"]), int(message["last_log_term"]))
+            self.on_request_vote(sender, request)
+        elif kind == "voted":
+            self.on_request_vote_reply(sender, RequestVoteReply(term, message["granted"]))
 
     def _request(self, request: Json) -> None:
         asked = request["command"]
@@ -231,30 +231,32 @@ class Server(ABC):
             self._last_write += 1
             write = {"lane": "control", "seq": str(self._last_write), "kind": "log", "covers": "0"}
             ready["writes"].append({**write, "records": self._records})
-        self._held.extend((self._last_write, name, item) for name, item in self._output)
-        self._records, self._output = [], []
+            self._records = []
+        for name, item in self._output:
+            self._held.append((self._last_write, name, item))
+        self._output.clear()
         while self._held and self._held[0][0] <= self._last_durable:
             _, name, item = self._held.popleft()
             ready[name].append(item)
 
 
 def _encode(message: Message) -> Json:
-    def wire(kind: str, **numbers: int) -> Json:
-        return {"type": kind, "term": str(message.term)} | {name: str(value) for name, value in numbers.items()}
-
-    match message:
-        case RequestVote(_, index, term):
-            return wire("request_vote", last_log_index=index, last_log_term=term) | {"transfer": False}
-        case RequestVoteReply(_, granted):
-            return wire("voted") | {"granted": bool(granted)}
-        case AppendEntries(_, index, term, entries, commit):
-            head = wire("append_entries", prev_log_index=index, prev_log_term=term, leader_commit=commit, round=0)
-            return head | {"entries": _encode_entries(entries)}
+    term = str(message.term)
+    if isinstance(message, AppendEntries):
+        return {"type": "append_entries", "term": term, "prev_log_index": str(message.prev_log_index),
+                "prev_log_term": str(message.prev_log_term), "leader_commit": str(message.leader_commit),
+                "round": "0", "entries": _encode_entries(message.entries)}
+    if isinstance(message, RequestVote):
+        return {"type": "request_vote", "term": term, "last_log_index": str(message.last_log_index),
+                "last_log_term": str(message.last_log_term), "transfer": False}
+    if isinstance(message, RequestVoteReply):
+        return {"type": "voted", "term": term, "granted": bool(message.vote_granted)}
     if message.success:
-        return wire("appended", match_index=message.match_index, round=0)
+        return {"type": "appended", "term": term, "match_index": str(message.match_index), "round": "0"}
     if message.conflict_index:
-        return wire("mismatch", prev_log_index=message.conflict_index, hint_index=0, hint_term=0, round=0)
-    return wire("stale")
+        return {"type": "mismatch", "term": term, "prev_log_index": str(message.conflict_index),
+                "hint_index": "0", "hint_term": "0", "round": "0"}
+    return {"type": "stale", "term": term}
 
 
 def _encode_entries(entries: list[Entry]) -> list[Json]:
@@ -318,9 +320,10 @@ def serve(node_class: type[Server]) -> None:
         print(f"  ./lab up consensus --core {core}\n  ./lab sim consensus --core {core} --seeds 0..19")
         return
     answers, sys.stdout = sys.stdout, sys.stderr  # print() in a handler must not corrupt the protocol
+    decode, encode = json.JSONDecoder().raw_decode, json.JSONEncoder(check_circular=False).encode  # the fast paths
     for text in sys.stdin.buffer:
-        line = json.loads(text)
+        line, _ = decode(text.decode())
         if "config" in line:  # the first line, and the first after each crash
             node = node_class(line["config"], int(line["seed"]))
-        answers.write(json.dumps(node.step(line)) + "\n")
+        answers.write(encode(node.step(line)) + "\n")
         answers.flush()

@@ -204,7 +204,7 @@ export abstract class Server {
       const seq = String(++this.#lastWrite);
       ready.writes.push({ lane: "control", seq, kind: "log", covers: "0", records: this.#records.splice(0) });
     }
-    for (const output of this.#output.splice(0)) this.#held.push({ ...output, afterWrite: this.#lastWrite });
+    for (const { list, item } of this.#output.splice(0)) this.#held.push({ list, item, afterWrite: this.#lastWrite });
     while (this.#held.length > 0 && this.#held[0].afterWrite <= this.#lastDurable) {
       ready[this.#held[0].list].push(this.#held[0].item);
       this.#held.shift();
@@ -251,26 +251,30 @@ const encodeEntry = ({ term, command }: Entry): WireEntry => ({ term: String(ter
 const decodeEntry = ({ term, payload }: WireEntry): Entry => ({ term: Number(term), command: payload });
 
 function encode(message: Message): WireMessage {
-  const wire = (type: string, numbers: Record<string, number>, rest: object = {}): WireMessage => {
-    const strings = Object.entries(numbers).map(([name, value]) => [name, String(value)]);
-    return { type, term: String(message.term), ...Object.fromEntries(strings), ...rest };
-  };
+  const term = String(message.term);
   switch (message.type) {
     case "RequestVote": {
-      const last = { last_log_index: message.lastLogIndex, last_log_term: message.lastLogTerm };
-      return wire("request_vote", last, { transfer: false });
+      const [last_log_index, last_log_term] = [String(message.lastLogIndex), String(message.lastLogTerm)];
+      return { type: "request_vote", term, last_log_index, last_log_term, transfer: false };
     }
     case "RequestVoteReply":
-      return wire("voted", {}, { granted: message.voteGranted });
-    case "AppendEntries": {
-      const previous = { prev_log_index: message.prevLogIndex, prev_log_term: message.prevLogTerm };
-      const entries = message.entries.map(encodeEntry);
-      return wire("append_entries", { ...previous, leader_commit: message.leaderCommit, round: 0 }, { entries });
+      return { type: "voted", term, granted: message.voteGranted };
+    case "AppendEntries":
+      return {
+        type: "append_entries",
+        term,
+        prev_log_index: String(message.prevLogIndex),
+        prev_log_term: String(message.prevLogTerm),
+        leader_commit: String(message.leaderCommit),
+        round: "0",
+        entries: message.entries.map(encodeEntry),
+      };
+    case "AppendEntriesReply": {
+      if (message.success) return { type: "appended", term, match_index: String(message.matchIndex ?? 0), round: "0" };
+      if (!message.conflictIndex) return { type: "stale", term };
+      const prev_log_index = String(message.conflictIndex);
+      return { type: "mismatch", term, prev_log_index, hint_index: "0", hint_term: "0", round: "0" };
     }
-    case "AppendEntriesReply":
-      if (message.success) return wire("appended", { match_index: message.matchIndex ?? 0, round: 0 });
-      if (!message.conflictIndex) return wire("stale", {});
-      return wire("mismatch", { prev_log_index: message.conflictIndex, hint_index: 0, hint_term: 0, round: 0 });
     default: // Node runs TypeScript without checking it
       throw new TypeError(`send() needs a message with a type such as "RequestVote": ${JSON.stringify(message)}`);
   }
@@ -334,6 +338,8 @@ export function serve(NodeClass: new (config: Config, seed: bigint) => Server): 
     console.log(`  ./lab up consensus --core ${core}\n  ./lab sim consensus --core ${core} --seeds 0..19`);
     return;
   }
+  // The host kills this process, so Node would never save its cache. With it, restarts skip stripping types.
+  if (process.env.NODE_COMPILE_CACHE) process.getBuiltinModule("node:module").flushCompileCache();
   console.log = console.error; // console.log() in a handler must not corrupt the protocol
   let node: Server | undefined;
   const lines = process.getBuiltinModule("node:readline").createInterface({ input: process.stdin });

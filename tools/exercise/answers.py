@@ -8,6 +8,8 @@ from exercises import Exercise
 from stages import CPP, ROOT
 
 BUILD = ROOT / "build" / "release"
+# A simulated crash starts a new interpreter, which takes half as long with a cache.
+NODE_ENVIRONMENT = ["/usr/bin/env", f"NODE_COMPILE_CACHE={ROOT / '.lab' / 'node-cache'}"]
 INTERPRETERS = {"python": "python3", "typescript": "node"}
 
 
@@ -43,7 +45,8 @@ class Answer:
 
     def command(self) -> list[str]:
         core = [] if self.is_compiled else ["--core", self.core]
-        return [str(BUILD / self.program), *core, "--mine", self.folder.name]
+        environment = NODE_ENVIRONMENT if self.exercise.language == "typescript" else []
+        return [*environment, str(BUILD / self.program), *core, "--mine", self.folder.name]
 
     def tests(self) -> list[str]:
         return [*self.command(), "test", f"--gtest_filter={self.exercise.test_filter}"]

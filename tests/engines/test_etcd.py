@@ -41,7 +41,7 @@ class Etcd(test_torture.TortureTest):
         self.assertEqual(self.processes(), [])
 
     def test_serializable_reads_are_caught(self):
-        status, said = self.etcd("--rounds", 6, "--seed", 3, "--stale-reads")
+        status, said = self.etcd("--rounds", 4, "--seed", 3, "--stale-reads")
         self.assertEqual(status, 1, said)
         self.assertRegex(said, r"(?m)^linearizable: not linearizable")
         self.assertRegex(said, r"again: \./lab torture consensus --plan \S+ --engine etcd --stale-reads")

@@ -48,6 +48,7 @@ class Drawing {
     some(6, [this] { return sim::Cut{any_client()}; });
     some(2, [this] { return sim::ClientCrash{any_client(), length(ms(10), ms(1'000))}; });
     some(2, [this] { return sim::ClientPause{any_client(), length(ms(10), ms(2'000))}; });
+    if (system_.process_faults_only) append_stale_node();
     draw_asks();
     sim::Heal heal;
     for (std::uint32_t node = 1; node <= cluster_.nodes; ++node) heal.nodes.push_back({node});
@@ -123,6 +124,22 @@ class Drawing {
       const std::vector<NodeId> left = some_nodes(2, cluster_.nodes - 2);
       return sim::Bridge{left, any_node(), lasts()};
     });
+  }
+
+  /// Does with process faults what a partition would do: one node misses writes and is then the
+  /// only one that clients can reach. The others restart at the beginning of its pause, because
+  /// their old connections would buffer the writes for it. Extends the round.
+  void append_stale_node() {
+    const NodeId stale = any_node();
+    const Duration paused = heal_ + ms(1'500);  // the random faults are over
+    const Duration alone = paused + ms(4'000);
+    heal_ = alone + ms(2'500);
+    add(paused, sim::Pause{stale, false, alone + ms(100) - paused});
+    for (std::uint32_t node = 1; node <= cluster_.nodes; ++node) {
+      if (node == stale.value) continue;
+      add(paused + ms(100), sim::Crash{NodeId{node}, false, false, ms(50)});
+      add(alone, sim::Crash{NodeId{node}, false, false, heal_ - alone});
+    }
   }
 
   /// Before the whole house goes down all are busy: so much is written and not on disk yet.

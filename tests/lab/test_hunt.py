@@ -21,12 +21,15 @@ FILES = {
     "examples/rule.cpp": "bool holds(int seed) {\n  return seed >= 0;\n}\n",
     "examples/queue_sim.cpp": r"""
         #include <cstdio>
+        #include <cstdlib>
         #include <cstring>
         bool holds(int seed);
         int main(int argc, char** argv) {
           if (argc > 1 && std::strcmp(argv[1], "replay") == 0) {
-            std::printf("transcript of seed %s: %s\n", argv[3], holds(7) ? "holds" : "broken");
-            return holds(7) ? 0 : 1;
+            const int seed = std::atoi(argv[3]);
+            std::printf("transcript of seed %d: %s\n", seed, holds(seed) ? "holds" : "broken");
+            for (int line = 0; seed == 40 && line < 40; ++line) std::puts("another event");
+            return holds(seed) ? 0 : 1;
           }
           // The checkout notes which seeds were asked for.
           std::FILE* asked = std::fopen("asked.txt", "a");
@@ -93,6 +96,14 @@ class Hunt(unittest.TestCase):
         line = next(line for line in done.stdout.splitlines() if line.startswith("replay: ./lab "))
         again = self.lab(*line.removeprefix("replay: ./lab ").split())
         self.assertIn("transcript of seed 7: broken", again.stdout)
+
+    def test_a_known_bug_must_be_explained_on_one_screen(self):
+        self.know("brief", BUG)
+        self.know("lengthy", BUG.replace("!= 7", "!= 40"))
+        self.assertEqual(self.lab("hunt", "queue/brief").returncode, 0)
+        done = self.lab("hunt", "queue/lengthy")
+        self.assertEqual(done.returncode, 1)
+        self.assertIn("seed 40 is not explained within 40 lines", done.stderr)
 
     def test_slices_together_hunt_every_bug_once(self):
         for name in "abc":

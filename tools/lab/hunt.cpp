@@ -30,6 +30,7 @@ constexpr int not_caught = 1;
 
 // How the simulator exits (lib/sim/program.hpp).
 constexpr int sim_good = 0;
+constexpr int sim_violated = 1;
 constexpr int sim_rare_fault = 2;  // it found nothing, and says that a kind of fault was rare
 constexpr int sim_usage = 64;
 
@@ -55,15 +56,19 @@ std::optional<Finding> read_finding(const fs::path& log) {
   return {};
 }
 
+int run_into(const Paths& paths, const std::vector<std::string>& command, const fs::path& log) {
+  const int out = open(log.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0644);
+  const int status = run_command(command, paths.root, out);
+  close(out);
+  return status;
+}
+
 // Hunts from one start. The error tells why the simulator did not do its work.
 std::expected<std::optional<Finding>, Problem> hunt_from(const Paths& paths,
                                                          const fs::path& simulator,
                                                          const std::string& seeds) {
   const fs::path log = paths.log / "hunt.log";
-  const int out = open(log.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0644);
-  const int status =
-      run_command({simulator.string(), "sim", "--seeds", seeds, "--first"}, paths.root, out);
-  close(out);
+  const int status = run_into(paths, {simulator.string(), "sim", "--seeds", seeds, "--first"}, log);
   auto finding = read_finding(log);
   if (finding || status == sim_good || status == sim_rare_fault) return finding;
   Problem problem{fmt::format("the simulator failed (exit status {}).", status),
@@ -72,6 +77,19 @@ std::expected<std::optional<Finding>, Problem> hunt_from(const Paths& paths,
   for (const std::string& line : last_lines(log, 12))
     problem.mend.push_back("  | " + printable(line));
   return std::unexpected(problem);
+}
+
+// A known bug's failure must replay, and its explanation must fit on one screen.
+std::optional<Problem> check_explanation(const Paths& paths, const fs::path& simulator,
+                                         const Bug& bug, std::uint64_t seed) {
+  constexpr std::size_t max_lines = 40;
+  const fs::path log = paths.log / fmt::format("explain-{}-{}.log", bug.system, bug.name);
+  const int status = run_into(
+      paths, {simulator.string(), "replay", "--seed", std::to_string(seed), "--explain"}, log);
+  if (status == sim_violated && last_lines(log, max_lines + 1).size() <= max_lines) return {};
+  return Problem{fmt::format("seed {} is not explained within {} lines.", seed, max_lines),
+                 {"The output is in " + log.string()},
+                 not_caught};
 }
 
 // Builds the bug once, and hunts it from every start. A problem is told at once.
@@ -92,6 +110,10 @@ Hunted hunt_bug(const Paths& paths, const Bug& bug, const std::vector<Start>& st
     if (!finding) return failed(finding.error());
     hunted.findings.push_back(*finding);
     if (!*finding) hunted.status = not_caught;
+    if (!*finding || bug.name.empty()) continue;
+    if (auto problem = check_explanation(paths, *program, bug, (*finding)->seed)) {
+      return failed(*problem);
+    }
   }
   return hunted;
 }

@@ -113,9 +113,9 @@ void run(const ChatAsked& asked) {
                            bench::measure_in_turn(title, names, amount, round)};
   std::printf(
       "Medians of %d rounds. Times in microseconds:\n"
-      "  all    from saying a message until everybody has it\n"
-      "  cpu    processor time of the servers for each delivery\n"
-      "  idle   memory of the servers when everybody is in and nothing was said\n\n",
+      "  all    from sending a message until every client has received it\n"
+      "  cpu    the servers' CPU time per delivery\n"
+      "  idle   the servers' memory with all clients connected, before any message\n\n",
       asked.rounds);
   const std::vector<bench::Column> columns = bench::columns_of<Measured>(fields);
   bench::show(columns, table);
@@ -125,13 +125,13 @@ void run(const ChatAsked& asked) {
 }  // namespace
 
 int main(int argc, char** argv) {
-  CLI::App app("The chat beside a plain server on Node, and NATS");
+  CLI::App app("Compares the chat with a plain Node server and with NATS");
   ChatAsked asked;
-  app.add_option("--people", asked.people, "In the room")
+  app.add_option("--people", asked.people, "Number of clients in the room")
       ->check(CLI::Range(1u, 10'000u))
       ->capture_default_str();
   app.add_option("--messages", asked.messages,
-                 "In each round; by default as many as the system delivers in about a second")
+                 "Messages per round; by default, enough for about a second")
       ->check(CLI::Range(1u, 100'000u));
   bench::add_flags(app, asked, bench::rivals_among(bench::all_systems()));
   return bench::run_program(app, argc, argv, [&] { run(asked); });

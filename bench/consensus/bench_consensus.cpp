@@ -91,20 +91,20 @@ void run(const ConsensusAsked& asked) {
 }
 
 void add_flags(CLI::App& app, ConsensusAsked& asked) {
-  app.add_option("--nodes", asked.nodes, "Of each cluster")
+  app.add_option("--nodes", asked.nodes, "Cluster sizes to measure")
       ->check(CLI::Range(1u, 9u))
       ->delimiter(',')
       ->capture_default_str();
-  app.add_option("--clients", asked.clients, "So many at once, each with one request on its way")
+  app.add_option("--clients", asked.clients, "Concurrent clients, one request in flight each")
       ->check(CLI::Range(1u, 400u))
       ->delimiter(',')
       ->capture_default_str();
-  app.add_option("--kind", asked.kinds, "Writes, or linearizable reads")
+  app.add_option("--kind", asked.kinds, "put: writes; get: linearizable reads")
       ->check(CLI::IsMember({"put", "get"}))
       ->delimiter(',')
       ->capture_default_str();
   app.add_option("--operations", asked.operations,
-                 "In each round; by default as many as the system does in about a second")
+                 "Operations per round; by default, enough for about a second")
       ->check(CLI::Range(1u, 1'000'000u));
   app.add_option("--etcd", asked.etcd, "The etcd program to compare with")
       ->check(CLI::ExistingFile)
@@ -115,7 +115,7 @@ void add_flags(CLI::App& app, ConsensusAsked& asked) {
 }  // namespace
 
 int main(int argc, char** argv) {
-  CLI::App app("The course's Raft cluster beside etcd");
+  CLI::App app("Compares the course's Raft cluster with etcd");
   ConsensusAsked asked;
   add_flags(app, asked);
   return bench::run_program(app, argc, argv, [&] { run(asked); });

@@ -26,7 +26,7 @@ void Key::check(Outcome outcome, const std::string& read) const {
   }
   if (read == value()) return;
   throw Wrong(
-      fmt::format("a wrong answer: write {} was the last of key {}, and what was read is {}",
+      fmt::format("a wrong value: write {} was the last to key {}, but the read returned {}",
                   writes_, name(), read));
 }
 

@@ -46,10 +46,10 @@ std::vector<Column> columns() { return columns_of<Measured>(fields); }
 
 void show_legend(int rounds) {
   fmt::print(
-      "Medians of {} rounds, operations/s with the lowest and the highest. Times in microseconds:\n"
-      "  p50, p99  from the request until its answer\n"
-      "  cpu       processor time for each operation; server: of all nodes together\n"
-      "  again     requests that were made again, for the cluster had no leader\n\n",
+      "Medians of {} rounds, operations/s with minimum and maximum. Times in microseconds:\n"
+      "  p50, p99  latency from request to response\n"
+      "  cpu       CPU time per operation; server is the sum over all nodes\n"
+      "  again     requests that were retried because the cluster had no leader\n\n",
       rounds);
 }
 
@@ -65,7 +65,7 @@ void show_aims(const Cell& cell, const Standing& standing) {
     if (!is_for(aim, cell)) continue;
     show_aim(fmt::format("{:.0f} a second", aim.rate), standing.rate >= aim.rate);
     if (aim.ratio == 0 || standing.ratio == 0) continue;
-    show_aim(fmt::format("{:.2f} of the best other", aim.ratio), standing.ratio >= aim.ratio);
+    show_aim(fmt::format("{:.2f} times the best rival", aim.ratio), standing.ratio >= aim.ratio);
   }
 }
 

@@ -1,4 +1,4 @@
-// What a request costs on the real host, beside a bare Beast server: GETs with an answer of 16
+// Compares the cost of a request in lib/net with a bare Beast server: GETs with an answer of 16
 // bytes on kept connections, one under way on each. Both servers and the load run in this process,
 // each on a thread of its own; rounds alternate, so that what else the machine does hits both.
 #include <pthread.h>
@@ -83,26 +83,28 @@ int compare(Server bare, Server host, const bench::Load& load, int rounds) {
   std::printf("%-12s %9s %9s %9s\n", "", "min", "median", "max");
   show("bare Beast", bare.rates, "thousand requests a second");
   show("net's host", host.rates, "thousand requests a second");
-  show("host / bare", percent(host.rates, bare.rates), "% (the aim: 80 or more)");
-  show("bare Beast", bare.costs, "microseconds of its thread's processor time a request");
-  show("net's host", host.costs, "microseconds of its thread's processor time a request");
-  show("host / bare", percent(host.costs, bare.costs), "% (125 or less is the same aim)");
+  show("host / bare", percent(host.rates, bare.rates), "% (target: 80 or more)");
+  show("bare Beast", bare.costs, "microseconds of thread CPU time per request");
+  show("net's host", host.costs, "microseconds of thread CPU time per request");
+  show("host / bare", percent(host.costs, bare.costs), "% (target: 125 or less)");
   return 0;
 }
 
 }  // namespace
 
 int main(int argc, char** argv) {
-  CLI::App app("What a request costs on the real host, beside a bare Beast server");
+  CLI::App app("Compares the cost of a request in lib/net with a bare Beast server");
   bench::Load load;
   int rounds = 9;
-  app.add_option("--connections", load.connections)
+  app.add_option("--connections", load.connections, "Concurrent connections")
       ->check(CLI::Range(1u, 900u))
       ->capture_default_str();
-  app.add_option("--requests", load.requests, "In each round")
+  app.add_option("--requests", load.requests, "Requests per round")
       ->check(CLI::Range(1u, 100'000'000u))
       ->capture_default_str();
-  app.add_option("--rounds", rounds)->check(CLI::Range(1, 1'000))->capture_default_str();
+  app.add_option("--rounds", rounds, "Number of rounds")
+      ->check(CLI::Range(1, 1'000))
+      ->capture_default_str();
   CLI11_PARSE(app, argc, argv);
 
   load.request = "GET /echo/" + text + " HTTP/1.1\r\nHost: localhost\r\n\r\n";

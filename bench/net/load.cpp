@@ -68,7 +68,7 @@ class Connection {
     const std::string_view text(buffer_.data(), received_);
     if (received_ != length_ || !text.starts_with("HTTP/1.1 200") ||
         !text.ends_with(run_.load.body)) {
-      return fail("an answer that was not expected: " + std::string(text));
+      return fail("an unexpected response: " + std::string(text));
     }
     ++run_.answered;
     ask();

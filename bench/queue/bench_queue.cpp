@@ -81,20 +81,19 @@ void run(const QueueAsked& asked) {
 }
 
 void add_flags(CLI::App& app, QueueAsked& asked) {
-  app.add_option("--producers-and-workers", asked.clients, "So many of each")
+  app.add_option("--producers-and-workers", asked.clients, "Number of producers, and of workers")
       ->check(CLI::Range(1u, 400u))
       ->delimiter(',')
       ->capture_default_str();
-  app.add_option("--batch", asked.batches, "Jobs that are put, taken and acknowledged together")
+  app.add_option("--batch", asked.batches, "Jobs per enqueue, lease and ack")
       ->check(CLI::Range(1u, 100u))
       ->delimiter(',')
       ->capture_default_str();
-  app.add_option("--mode", asked.modes, "On disk before it is answered, or in memory alone")
+  app.add_option("--mode", asked.modes, "durable: sync before replying; memory: no disk")
       ->check(CLI::IsMember({"durable", "memory"}))
       ->delimiter(',')
       ->capture_default_str();
-  app.add_option("--jobs", asked.jobs,
-                 "In each round; by default as many as the system does in about a second")
+  app.add_option("--jobs", asked.jobs, "Jobs per round; by default, enough for about a second")
       ->check(CLI::Range(1u, 10'000'000u));
   bench::add_flags(app, asked, bench::rivals_among(bench::all_systems()));
 }
@@ -102,7 +101,7 @@ void add_flags(CLI::App& app, QueueAsked& asked) {
 }  // namespace
 
 int main(int argc, char** argv) {
-  CLI::App app("The queue's broker beside beanstalkd, Redis Streams and RabbitMQ");
+  CLI::App app("Compares the queue's broker with beanstalkd, Redis Streams and RabbitMQ");
   QueueAsked asked;
   add_flags(app, asked);
   return bench::run_program(app, argc, argv, [&] { run(asked); });

@@ -32,7 +32,7 @@ std::string make_job(std::uint32_t number, Clock::time_point at) {
 std::int64_t number_behind(std::string_view name, const std::string& job) {
   const std::size_t at = job.find(name);
   std::int64_t number = -1;
-  if (at == std::string::npos) throw Wrong("a job that nobody put in: " + job);
+  if (at == std::string::npos) throw Wrong("a job that was never enqueued: " + job);
   std::from_chars(job.data() + at + name.size(), job.data() + job.size(), number);
   return number;
 }
@@ -133,9 +133,9 @@ class Run {
   /// How long it was on its way.
   double see(const std::string& job, Clock::time_point now) {
     const std::int64_t number = number_behind(number_name, job);
-    if (number < 0 || number >= load_.jobs) throw Wrong("a job that nobody put in: " + job);
+    if (number < 0 || number >= load_.jobs) throw Wrong("a job that was never enqueued: " + job);
     if (seen_[static_cast<std::size_t>(number)].exchange(true)) {
-      throw Wrong("a job came out twice: " + job);
+      throw Wrong("a job was delivered twice: " + job);
     }
     return microseconds(now - Clock::time_point(Clock::duration(number_behind(at_name, job))));
   }

@@ -30,10 +30,10 @@ std::vector<Column> columns() { return columns_of<Measured>(fields); }
 
 void show_legend(int rounds) {
   fmt::print(
-      "Medians of {} rounds, jobs/s with the lowest and the highest. Times in microseconds:\n"
-      "  put    from the call until the server has said that it has the batch\n"
+      "Medians of {} rounds, jobs/s with minimum and maximum. Times in microseconds:\n"
+      "  put    from the call until the server acknowledges the batch\n"
       "  taken  from the call until a worker has the job, most of it time in the queue\n"
-      "  cpu    processor time for each job\n\n",
+      "  cpu    CPU time per job\n\n",
       rounds);
 }
 
@@ -50,10 +50,10 @@ void show_aims(const Cell& cell, const Standing& standing) {
   if (cell.clients == 4 && (cell.batch == 1 || cell.batch == 16)) {
     const double aim = cell.batch == 1 ? 10'000 : 100'000;
     show_aim(fmt::format("{:.0f} jobs/s", aim), standing.rate >= aim);
-    if (!alone) show_aim("2.00 of the best other", standing.ratio >= 2);
+    if (!alone) show_aim("2.00 times the best rival", standing.ratio >= 2);
   }
   if (cell.clients == 32 && cell.batch == 1 && !alone) {
-    show_aim("1.00 of the best other", standing.ratio >= 1);
+    show_aim("1.00 times the best rival", standing.ratio >= 1);
   }
 }
 

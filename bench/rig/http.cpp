@@ -33,7 +33,7 @@ int HttpConnection::read_status() {
     const char* first = line.data() + begin.size();
     std::from_chars(first, first + digits, status);
   }
-  if (status == 0) throw Wrong("an answer that is no HTTP: " + std::string(line));
+  if (status == 0) throw Wrong("a response that is not HTTP: " + std::string(line));
   return status;
 }
 

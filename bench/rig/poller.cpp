@@ -9,7 +9,7 @@
 namespace bench {
 
 Poller::Poller() : epoll_(::epoll_create1(EPOLL_CLOEXEC)) {
-  if (epoll_ < 0) throw Wrong("the kernel gives no epoll");
+  if (epoll_ < 0) throw Wrong("cannot create an epoll instance");
 }
 
 Poller::~Poller() { ::close(epoll_); }
@@ -19,7 +19,7 @@ void Poller::add(int descriptor) {
   event.events = EPOLLIN;
   event.data.u32 = static_cast<std::uint32_t>(events_.size());
   if (::epoll_ctl(epoll_, EPOLL_CTL_ADD, descriptor, &event) != 0) {
-    throw Wrong("a connection cannot be waited for");
+    throw Wrong("cannot add a connection to epoll");
   }
   events_.emplace_back();
 }
@@ -31,7 +31,7 @@ const std::vector<std::uint32_t>& Poller::wait() {
   do {
     count = ::epoll_wait(epoll_, events_.data(), static_cast<int>(events_.size()), -1);
   } while (count < 0 && errno == EINTR);
-  if (count < 0) throw Wrong("connections cannot be waited for");
+  if (count < 0) throw Wrong("epoll_wait failed");
   ready_.clear();
   for (int i = 0; i < count; ++i) {
     ready_.push_back(events_[static_cast<std::size_t>(i)].data.u32);

@@ -25,15 +25,17 @@ void add_flags(CLI::App& app, Asked& asked, const std::vector<std::string>& riva
   asked.rivals = rivals;
   std::vector<std::string> names = rivals;
   names.emplace_back("none");
-  app.add_option("--rivals", asked.rivals, "What ours is measured beside")
+  app.add_option("--rivals", asked.rivals, "The systems to compare with")
       ->check(CLI::IsMember(names))
       ->delimiter(',')
       ->capture_default_str();
-  app.add_option("--rounds", asked.rounds)->check(CLI::Range(1, 1'000))->capture_default_str();
-  app.add_option("--folder", asked.folder, "The servers keep their data in a new folder here")
+  app.add_option("--rounds", asked.rounds, "Rounds per measurement; the median is reported")
+      ->check(CLI::Range(1, 1'000))
+      ->capture_default_str();
+  app.add_option("--folder", asked.folder, "Where to create the servers' data directory")
       ->check(CLI::ExistingDirectory)
       ->capture_default_str();
-  app.add_option("--json", asked.json, "Write every round to this file");
+  app.add_option("--json", asked.json, "Write the results of every round to this file");
 }
 
 int run_program(CLI::App& app, int argc, char** argv, const std::function<void()>& run) {

@@ -64,7 +64,7 @@ void show_disk(const std::string& folder, const Disk& disk) {
   fmt::print("Data in {} on {}, where a sync takes {:.0f} us.\n", folder, disk.file_system,
              disk.sync_us);
   if (disk.file_system == "tmpfs") {
-    fmt::print("That is no disk: what is durable here means nothing.\n");
+    fmt::print("tmpfs is not a disk, so the results for durable writes are meaningless.\n");
   }
 }
 
@@ -78,7 +78,7 @@ Standing show(const std::vector<Column>& columns, const Table& table) {
   Standing standing{median(sorted(table.rows.front(), rate_column)), 0};
   if (const std::vector<double> all = ratios(table.rows); !all.empty()) {
     standing.ratio = median(all);
-    fmt::print("  ours / the best other of the same round: {:.2f} ({:.2f}..{:.2f})\n",
+    fmt::print("  ours / the best rival in the same round: {:.2f} ({:.2f}..{:.2f})\n",
                standing.ratio, all.front(), all.back());
   }
   std::fflush(stdout);
@@ -86,7 +86,7 @@ Standing show(const std::vector<Column>& columns, const Table& table) {
 }
 
 void show_aim(const std::string& aim, bool good) {
-  fmt::print("  aim: {}: {}\n", aim, good ? "met" : "missed");
+  fmt::print("  target: {}: {}\n", aim, good ? "met" : "missed");
 }
 
 void write_json(const std::string& file, const Disk& disk, const std::vector<Column>& columns,

@@ -95,17 +95,17 @@ void run(const StoreAsked& asked) {
 }
 
 void add_flags(CLI::App& app, StoreAsked& asked) {
-  app.add_option("--clients", asked.clients, "So many at once, each with one request on its way")
+  app.add_option("--clients", asked.clients, "Concurrent clients, one request in flight each")
       ->check(CLI::Range(1u, 400u))
       ->capture_default_str();
   app.add_option("--operations", asked.operations,
-                 "In each round; by default as many as the system does in about a second")
+                 "Operations per round; by default, enough for about a second")
       ->check(CLI::Range(1u, 1'000'000u));
-  app.add_option("--pairs", asked.pairs, "Of a write and a read, at each level")
+  app.add_option("--pairs", asked.pairs, "Write-read pairs per consistency level")
       ->check(CLI::Range(1u, 100'000u))
       ->capture_default_str();
   app.add_option("--new-disk-keys", asked.new_disk_keys,
-                 "Keys of 1 kB that are stored before a disk is replaced")
+                 "Number of 1 kB keys to store before replacing a disk")
       ->check(CLI::Range(1u, 200'000u))
       ->capture_default_str();
   app.add_option("--etcd", asked.etcd, "The etcd program to compare with")
@@ -117,7 +117,7 @@ void add_flags(CLI::App& app, StoreAsked& asked) {
 }  // namespace
 
 int main(int argc, char** argv) {
-  CLI::App app("The course's store beside etcd, and what its levels cost");
+  CLI::App app("Compares the course's store with etcd, and measures each consistency level");
   StoreAsked asked;
   add_flags(app, asked);
   return bench::run_program(app, argc, argv, [&] { run(asked); });

@@ -56,12 +56,12 @@ std::string in_ms(Times& times) {
 }  // namespace
 
 void show_levels(Store& store, std::uint32_t pairs) {
-  fmt::print("One client, milliseconds until the answer, median and 99th percentile\n");
+  fmt::print("One client, latency in milliseconds: median and 99th percentile\n");
   for (const std::uint32_t ms : {0u, delay_ms}) {
     store.delay_first(ms);
     fmt::print("  {:<32}{:>18}{:>18}\n",
-               ms == 0 ? "all nodes are near" : fmt::format("messages of one take {} ms more", ms),
-               "write", "read");
+               ms == 0 ? "no added delay" : fmt::format("one node delayed by {} ms", ms), "write",
+               "read");
     for (const char* level : {"one", "quorum", "all"}) {
       Latencies times = measure_level(store, level, pairs);
       fmt::print("  {:<32}{}{}\n", level, in_ms(times.puts), in_ms(times.gets));

@@ -20,7 +20,7 @@ void Store::order(std::size_t node, const std::string& order) const {
   const auto answer =
       lab::ask_in(folder_ + "/" + name_of(node), order, std::chrono::milliseconds(5'000));
   if (!answer || !answer->starts_with("ok")) {
-    throw Wrong(name_of(node) + " does not take the order '" + order + "'");
+    throw Wrong(name_of(node) + " rejected the command '" + order + "'");
   }
 }
 

@@ -124,4 +124,4 @@ class CommandLine(LabTest):
         ]:
             done = self.lab(*arguments)
             self.assertEqual(done.returncode, 1)
-            self.assertIn("nothing runs", done.stderr)
+            self.assertIn("nothing is running", done.stderr)

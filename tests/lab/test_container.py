@@ -258,7 +258,7 @@ class Container(ContainerMachine):
         for command, status in [("status", 0), ("down", 0), ("logs", 1)]:
             done = self.lab(command)
             self.assertEqual(done.returncode, status)
-            self.assertIn("Nothing runs", done.stderr)
+            self.assertIn("Nothing is running", done.stderr)
         self.assertEqual(self.asked("run") + self.asked("build"), [])
 
 

@@ -87,7 +87,7 @@ class Exercise(LabTest):
             done = self.mine(*command, status=3)
             self.assertIn("my/worker-dies does not build", done.stderr)
             self.assertEqual(done.stderr.count("error: "), 1, done.stderr)
-        self.assertIn("Nothing runs", self.lab_ok("status"))
+        self.assertIn("Nothing is running", self.lab_ok("status"))
 
     def test_sim_and_replay_judge_it_by_what_its_exercise_asks_for(self):
         self.exercise("start")

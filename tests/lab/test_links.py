@@ -80,7 +80,7 @@ class Links(LabTest):
         self.assertEqual(self.faults(), ["block 2,3,4", "block 1", "", "block 1"])
         self.lab_ok("restart", "node-3")
         self.wait_for_nodes(3)
-        self.assertNotIn("does not run", self.lab_ok("isolate", "1"))
+        self.assertNotIn("is not running", self.lab_ok("isolate", "1"))
         self.assertEqual(self.faults(), ["block 2,3,4", "block 1", "block 1", "block 1"])
         self.lab_ok("kill", "node-3")
         wait_for(lambda: self.processes()["node-3"]["state"] == "died", "the death of node-3")

@@ -101,7 +101,7 @@ class Missing(Machine):
         for command in ["status", "down"]:
             done = self.lab(command)
             self.assertEqual(done.returncode, 0)
-            self.assertIn("Nothing runs", done.stderr)
+            self.assertIn("Nothing is running", done.stderr)
         told = json.loads(self.lab("status", "--json").stdout)
         self.assertEqual((told["up"], told["processes"]), (False, []))
 

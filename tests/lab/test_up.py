@@ -47,7 +47,7 @@ class Up(LabTest):
         pids = [process["pid"] for process in self.processes().values()] + [self.supervisor_pid()]
         self.lab_ok("down")
         self.assertEqual([pid for pid in pids if alive(pid)], [])
-        self.assertIn("Nothing runs", self.lab_ok("status"))
+        self.assertIn("Nothing is running", self.lab_ok("status"))
 
     def test_port_moves_a_system(self):
         moved = free_port()
@@ -88,10 +88,10 @@ class Up(LabTest):
         self.assertEqual(list(self.pids()), ["front", "one", "two", "first", "second"])
         self.assertIn("web is stopped", self.lab_ok("down", "web"))
         self.assertEqual(self.pids(), before)
-        self.assertIn("web does not run", self.lab_ok("down", "web"))
+        self.assertIn("web is not running", self.lab_ok("down", "web"))
         self.assertEqual(self.lab("down", "nonsense").returncode, 2)
         self.lab_ok("down", "talkers")
-        self.assertIn("Nothing runs", self.lab_ok("status"))
+        self.assertIn("Nothing is running", self.lab_ok("status"))
 
     def test_what_runs_in_another_way_is_not_taken_for_what_is_asked(self):
         self.lab_ok("up", "web", "-d")
@@ -167,7 +167,7 @@ class Up(LabTest):
             ).stdout,
             b"",
         )
-        self.assertIn("Nothing runs", self.lab_ok("status"))
+        self.assertIn("Nothing is running", self.lab_ok("status"))
 
     def test_kill_pause_resume_and_restart_change_one_process(self):
         self.lab_ok("up", "web", "-d")
@@ -428,7 +428,7 @@ class Deaths(LabTest):
         running.kill()
         running.wait()
         wait_for(lambda: not any(alive(pid) for pid in pids), "the end of the children")
-        wait_for(lambda: "Nothing runs" in self.lab_ok("status"), "the end of all")
+        wait_for(lambda: "Nothing is running" in self.lab_ok("status"), "the end of all")
 
     def test_no_orphan_when_the_background_is_killed_and_up_works_again(self):
         self.lab_ok("up", "web", "-d")

@@ -69,8 +69,8 @@ std::expected<Nodes, Problem> nodes_that_run(const Paths& paths) {
   const RunRecord record = read_record(paths.run).value_or(RunRecord{});
   Nodes nodes = nodes_of(paths, record);
   if (nodes.empty()) {
-    return std::unexpected(Problem{"nothing that is running has several nodes.",
-                                   {"./lab up consensus starts a system that has."}});
+    return std::unexpected(Problem{"no running system has several nodes.",
+                                   {"./lab up consensus starts one that does."}});
   }
   if (std::ranges::none_of(nodes, &RunningNode::lives)) {
     return std::unexpected(Problem{

@@ -75,7 +75,7 @@ Problem with_end_of(const fs::path& log, std::string what) {
   Problem problem{std::move(what), {}, does_not_apply};
   for (const std::string& line : last_lines(log, 20))
     problem.mend.push_back("  | " + printable(line));
-  problem.mend.push_back("All of it: " + log.string());
+  problem.mend.push_back("Full log: " + log.string());
   return problem;
 }
 

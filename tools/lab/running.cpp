@@ -145,7 +145,7 @@ std::vector<ProcessRecord> left_over(const RunRecord& record) {
 
 }  // namespace
 
-Problem nothing_runs() { return {"nothing runs.", {"./lab up starts the course."}}; }
+Problem nothing_runs() { return {"nothing is running.", {"./lab up starts the course."}}; }
 
 int status(const Paths& paths, bool json) {
   const bool up = is_up(paths.run);
@@ -155,7 +155,7 @@ int status(const Paths& paths, bool json) {
     return 0;
   }
   if (record.processes.empty()) {
-    show(up ? "./lab up is starting.\n" : "Nothing runs. ./lab up starts the course.\n");
+    show(up ? "./lab up is starting.\n" : "Nothing is running. ./lab up starts the course.\n");
     return 0;
   }
   show(as_table(rows_of(paths, record)));
@@ -164,7 +164,7 @@ int status(const Paths& paths, bool json) {
     return 0;
   }
   show("The ./lab up that started these was killed. ");
-  show(left_over(record).empty() ? "None of them runs.\n"
+  show(left_over(record).empty() ? "None of them is running.\n"
                                  : "./lab down stops what is left of them.\n");
   return 0;
 }
@@ -184,7 +184,7 @@ int stop_systems(const Paths& paths, const std::vector<std::string>& names) {
                                                    &SystemRecord::name) != record.systems.end();
     };
     if (!runs()) {
-      show(fmt::format("{} does not run.\n", system.name));
+      show(fmt::format("{} is not running.\n", system.name));
       continue;
     }
     const auto told = ask_supervisor(paths.run, {"down", system.name});
@@ -220,7 +220,7 @@ int down(const Paths& paths, const std::vector<std::string>& systems) {
     any = true;
   }
   remove_record(paths.run);
-  show(any ? "Everything is stopped.\n" : "Nothing runs.\n");
+  show(any ? "Everything is stopped.\n" : "Nothing is running.\n");
   return 0;
 }
 

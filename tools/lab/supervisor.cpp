@@ -336,7 +336,7 @@ std::string Supervisor::stop(const std::string& name) {
     end(system);
     return "ok stopping";
   }
-  return fmt::format("error {} does not run", printable(name));
+  return fmt::format("error {} is not running", printable(name));
 }
 
 std::string Supervisor::act(Child& child, const std::string& what) {
@@ -351,7 +351,7 @@ std::string Supervisor::act(Child& child, const std::string& what) {
     return fmt::format("ok {} restarts", name);
   }
   if (!child.alive())
-    return fmt::format("error {0} does not run ({1}); ./lab restart {0} starts it", name,
+    return fmt::format("error {0} is not running ({1}); ./lab restart {0} starts it", name,
                        state_now(child.record()).words());
   const Identity& process = child.record().identity;
   const bool paused = life_of(process) == Life::paused;

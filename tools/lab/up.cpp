@@ -361,7 +361,7 @@ int up(const Paths& paths, UpOptions options) {
     }
   }
   if (const auto told = ask_supervisor(paths.run, pack_options(options)); !told)
-    return report({told.error(), {"./lab status shows what runs."}});
+    return report({told.error(), {"./lab status shows what is running."}});
   Arrival arrival(paths, systems, before);
   const int status = arrival.wait();
   if (!arrival.any()) return status;

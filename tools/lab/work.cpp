@@ -85,7 +85,8 @@ int book(const Paths& paths, const BookOptions& options) {
   if (!catalog) return report(catalog.error());
   const auto book = choose(*catalog, {"book"});
   if (!book) return report(book.error());
-  show(fmt::format("The book opens at http://127.0.0.1:{}; Ctrl-C ends it.\n", book->front().port));
+  show(
+      fmt::format("The book opens at http://127.0.0.1:{}; Ctrl-C stops it.\n", book->front().port));
   return run_command(book->front().processes.front().command, paths.root);
 }
 

@@ -208,7 +208,7 @@ see_from_inside() { # see_from_inside ARGUMENT
     "$LAB_ROOT"/*) seen=$flag$seen_at${place#"$LAB_ROOT"} ;;
     *)
       fail "the container cannot see $path, which is outside this folder." \
-        "Copy it into $LAB_ROOT/my, which Git leaves alone."
+        "Copy it into $LAB_ROOT/my, which Git ignores."
       ;;
   esac
 }
@@ -262,7 +262,7 @@ visit() { # visit COMMAND ARGUMENTS...: runs it in the container, returns its st
 nothing_runs() { # nothing_runs COMMAND ARGUMENTS...: before the first ./lab up
   case "$* " in
     'status --json '*) printf '{"up":false,"processes":[],"systems":[],"builds_ahead":""}\n' ;;
-    *) say "Nothing runs. ./lab up starts the course." ;;
+    *) say "Nothing is running. ./lab up starts the course." ;;
   esac
   [ "$1" = status ] || [ "$1" = down ] || exit 1
   exit 0

@@ -7,9 +7,9 @@ downloads_of_tests='Then, into this folder only: schemathesis, mypy and ruff (45
 downloads_of_engines='Then, into this folder only: nats-py, aiohttp and msgspec from PyPI.'
 
 services_of_queues='Debian starts beanstalkd, Redis and RabbitMQ as services once they are installed. The bench does
-not use those: sudo systemctl disable --now beanstalkd redis-server rabbitmq-server ends them.'
+not use those: sudo systemctl disable --now beanstalkd redis-server rabbitmq-server stops them.'
 service_of_etcd='Debian starts etcd as a service once it is installed. The bench does not use that one:
-sudo systemctl disable --now etcd ends it.'
+sudo systemctl disable --now etcd stops it.'
 service_of_nats='Debian may start NATS as a service once it is installed. The course does not use that service:
 sudo systemctl disable --now nats-server stops it.'
 service_of_nginx='Debian starts nginx on port 80 once it is installed. The tests do not use that service:
@@ -33,7 +33,7 @@ mend_packages() { # mend_packages ROWS
   else
     names=$(probes_of "$1")
     mend=("./lab installs packages on Debian (or a relative with apt-get) and finds no apt-get"
-      "here. Install with this system's package manager what has these programs, and run the command"
+      "here. Install these programs with this system's package manager, and run the command"
       "again: $names" "Or use Debian 12 or 13, for example in a virtual machine.")
   fi
   mend_engine

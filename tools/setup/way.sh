@@ -41,7 +41,7 @@ choose_way() { # choose_way COMMAND ARGUMENTS...
   if [ -n "$LAB_WAY" ]; then
     way=$LAB_WAY because="--$LAB_WAY says so"
   elif container_runs; then
-    way=container because="the container of this folder runs"
+    way=container because="this folder's container is running"
   elif fits_here "$@"; then
     way=native
   elif engine_answers; then
@@ -86,6 +86,6 @@ book_alone() { # book_alone COMMAND ARGUMENTS...
   if [ "$1 ${2:-}" = 'book build' ]; then exec mdbook build; fi
   find_book_port "$@"
   refuse_used_port "$book_port"
-  say "The book opens at http://127.0.0.1:$book_port; Ctrl-C ends it."
+  say "The book opens at http://127.0.0.1:$book_port; Ctrl-C stops it."
   exec mdbook serve --hostname 127.0.0.1 --port "$book_port"
 }

@@ -30,3 +30,13 @@ jobs:
           fetch-depth: 0 # the linters and the rotation of parts read the history
           persist-credentials: false
       - run: .ci/run
+
+  # The job above runs in a container, so it has no Docker engine and skips this part.
+  compose:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 120
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - run: tests/compose/run

@@ -10,6 +10,7 @@ import tomllib
 import unittest
 import urllib.error
 import urllib.request
+from contextlib import contextmanager
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -35,22 +36,32 @@ class ComposeTest(unittest.TestCase):
 
     def with_each_compose(self, test, languages=LANGUAGES):
         for composer, language in itertools.product(composers(), languages):
-            with self.subTest(" ".join(composer), language=language):
-                self.composer = composer
-                self.language = language
-                self.ports = [free_port() for _ in self.port_variables]
-                self.project = f"labtest{os.getpid()}"
-                try:
-                    self.compose("up", "--build", "--detach")
-                    test()
-                finally:
-                    self.compose("down", "--volumes", "--timeout", "1")
+            with self.own_project(composer, language):
+                self.compose("up", "--build", "--detach")
+                test()
+
+    @contextmanager
+    def own_project(self, composer, language=""):
+        """A subtest with its own project name and ports, which removes its containers afterward."""
+        with self.subTest(" ".join(composer), language=language):
+            self.composer = composer
+            self.language = language
+            self.ports = [free_port() for _ in self.port_variables]
+            self.project = f"labtest{os.getpid()}"
+            try:
+                yield
+            finally:
+                self.compose("down", "--volumes", "--timeout", "1")
+
+    def environment(self) -> dict[str, str]:
+        ports = dict(zip(self.port_variables, map(str, self.ports)))
+        return dict(os.environ, COMPOSE_PROJECT_NAME=self.project, LAB_LANGUAGE=self.language, **ports)
 
     def compose(self, *arguments) -> str:
         done = subprocess.run(
-            [*self.composer, "--project-name", self.project, *arguments],
+            [*self.composer, *arguments],
             cwd=ROOT / "examples" / self.folder,
-            env=dict(os.environ, LAB_LANGUAGE=self.language, **dict(zip(self.port_variables, map(str, self.ports)))),
+            env=self.environment(),
             text=True,
             stdin=subprocess.DEVNULL,
             capture_output=True,

@@ -25,8 +25,8 @@ _VISIBLE_MASK = re.compile(r"<[^<>]+>")
 _NAME = re.compile(r"[a-z0-9][a-z0-9-]*")
 SHELL_LANGUAGES = ("console", "sh", "bash", "shell")
 _TYPED_LAB = re.compile(r"\s*(?:\$\s+)?\./lab\b")
-# The book's check has no Docker engine; tests/compose runs the Compose files.
-_MAY_BE_TYPED = re.compile(r"\s*($|\{\{#include|(\$ )?docker compose )")
+# The book's check has no Docker engine; tests/compose/test_book.py runs the commands of this form.
+_MAY_BE_TYPED = re.compile(r"\s*($|\{\{#include|\$ docker compose -f examples/[\w-]+/docker-compose\.yml )")
 
 
 class BadSpec(Exception):

@@ -9,6 +9,7 @@ from book_check import captures, capturing
 from .sample import ROOT, SampleChapter
 
 PAGE = "src/first.md"
+COMPOSE = "$ docker compose -f examples/01-queue/docker-compose.yml ps"
 SPEC = "tools/book/captures/greeting.txt"
 KEPT = "src/generated/greeting.txt"
 
@@ -76,15 +77,19 @@ class Transcripts(SampleChapter):
                 self.write(PAGE, text)
 
     def test_a_command_in_a_list_is_not_output(self):
-        self.append(PAGE, "\n- so\n\n  ```console\n  $ docker compose ps\n  ```\n")
+        self.append(PAGE, f"\n- so\n\n  ```console\n  {COMPOSE}\n  ```\n")
         self.assertEqual(self.problems(), [])
 
     def test_typed_output(self):
-        self.append(PAGE, "\n```console\n$ docker compose ps\nnothing\n```\n")
+        self.append(PAGE, f"\n```console\n{COMPOSE}\nnothing\n```\n")
         self.assert_finds("transcript", "their output are captured")
 
     def test_a_typed_command_that_no_check_runs(self):
         self.append(PAGE, "\n```console\n$ curl http://127.0.0.1:4100\n```\n")
+        self.assert_finds("transcript", "captured, not typed")
+
+    def test_a_compose_command_that_the_compose_tests_would_not_run(self):
+        self.append(PAGE, "\n```console\n$ docker compose ps\n```\n")
         self.assert_finds("transcript", "captured, not typed")
 
     def test_a_continuation_prompt_on_any_page(self):
@@ -93,7 +98,7 @@ class Transcripts(SampleChapter):
 
     def test_docker_compose_may_be_typed_and_lab_may_be_on_pages_beside_the_sessions(self):
         self.append("src/folder/second.md", "\n```console\n$ ./lab up\nThe book\n```\n")
-        self.append(PAGE, "\n```console\n$ docker compose ps\n```\n")
+        self.append(PAGE, f"\n```console\n{COMPOSE}\n```\n")
         self.assertEqual(self.problems(), [])
 
     def test_a_listing_that_a_command_prints_needs_no_anchor(self):

@@ -3,7 +3,7 @@
 #   docker compose up --build          (with Compose 1: docker-compose up --build)
 #
 # In another terminal: docker compose kill broker, docker compose start broker, docker compose stop worker-1.
-# The first time takes a few minutes. docker compose down --volumes leaves nothing behind.
+# The first build takes a few minutes. docker compose down --volumes removes the containers and their data.
 #
 # For the core in Python (or typescript): LAB_LANGUAGE=python docker compose up --build
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""A producer in Python: puts tasks into a queue, one after the other."""
+"""A producer in Python: enqueues tasks one at a time."""
 
 import argparse
 import secrets
@@ -23,17 +23,17 @@ def main() -> int:
     flags = read_flags()
     stopping = stop_event()
     broker = Broker(flags.server, flags.queue, stopping)
-    # Another in each life of a producer: with the same keys, its tasks would be those of the last.
+    # Unique per run. If a new run reused the keys, the broker would drop its tasks as duplicates.
     run = secrets.token_hex(8)
     for number in range(1, flags.count + 1):
         if stopping.is_set():
             break
-        # The key is the same however often the task is sent: the broker stores it once.
+        # Every retry carries the same key, so the broker stores the task only once.
         task = {"payload": {"photo": f"photo-{number}.jpg", "width": 320},
                 "idempotency_key": f"{run}-{number}"}
         answered = broker.ask("/tasks", task)
         if answered is None:
-            print(f"job {number}  stopped without an answer: whether it is stored is unknown")
+            print(f"job {number}  stopped without a reply: it may or may not be stored")
             break
         status, answer = answered
         if status != 201 or not answer.get("ids"):

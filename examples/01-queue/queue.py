@@ -13,7 +13,7 @@ from queue_support import MS, Core, Json, serve
 class Task:
     id: int
     queue: str
-    payload: str  # base64, as it came
+    payload: str  # base64, as received
     max_attempts: int
     enqueued_at: int
     state: str = "pending"  # then "processing"; in the end "failed": a dead letter

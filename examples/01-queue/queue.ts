@@ -8,7 +8,7 @@ import { Core, MS, refused, serve } from "./queue_support.ts";
 type Task = {
   id: number;
   queue: string;
-  payload: string; // base64, as it came
+  payload: string; // base64, as received
   max_attempts: number;
   enqueued_at: string;
   state: "pending" | "processing" | "failed"; // failed: a dead letter

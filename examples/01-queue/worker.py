@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""A worker in Python: takes tasks from a queue, one at a time, does them and says so."""
+"""A worker in Python: leases tasks from a queue, one at a time, processes them and acks."""
 
 import argparse
 import sys
@@ -8,7 +8,7 @@ import time
 
 from client import NOT_A_BROKER, Broker, address, stop_event
 
-WAIT_MS = 1000  # for a task; as long as this a worker that is told to stop may go on
+WAIT_MS = 1000  # long-polling timeout; stopping an idle worker can take this long
 
 
 def is_thumbnail(payload) -> bool:
@@ -17,7 +17,7 @@ def is_thumbnail(payload) -> bool:
 
 
 def work(payload, work_ms: int, lost: threading.Event):
-    """A demonstration: it waits. Real work, too, should look whether the task is lost."""
+    """Simulates work by waiting. Real work should also stop when the lease is lost."""
     if not is_thumbnail(payload):
         raise ValueError("the payload is not a thumbnail")
     if lost.wait(work_ms / 1000):
@@ -52,23 +52,23 @@ class Worker:
         try:
             work(task["payload"], self.flags.work_ms, lost)
             verb, words = "ack", "done in"
-        except Exception as error:  # whatever it is, somebody else may have more luck
-            verb, words = "nack", f"not done ({error}), given back after"
+        except Exception as error:  # whatever the cause, another attempt may succeed
+            verb, words = "nack", f"not done ({error}), nacked after"
         ended.set()
         keeper.join()
         answered = self.tell(task, verb)
         if answered is None:
-            words = "no answer from the broker; it comes back if its lease expires, after"
-        elif answered[0] != 204:  # 409: the lease has ended, or an ack before this one arrived
+            words = "no reply from the broker (it is redelivered if its lease expires) after"
+        elif answered[0] != 204:  # 409: the lease expired, or an earlier ack already arrived
             words = "no longer this worker's after"
         print(f"task {task['id']}  {words} {1000 * (time.monotonic() - begun):.0f} ms", flush=True)
 
     def keep(self, task: dict, ended: threading.Event, lost: threading.Event):
-        """Has the lease extended whenever a third of it is over, while the work goes on."""
+        """While the work runs, extends the lease each time a third of it has passed."""
         while not lost.is_set() and not ended.wait(self.flags.visibility_ms / 3000):
             answered = self.tell(task, "extend", visibility_ms=self.flags.visibility_ms)
             if answered and answered[0] != 204:
-                lost.set()  # somebody else may have the task: to go on would do it twice
+                lost.set()  # another worker may hold the task, so stop working on it
 
     def tell(self, task: dict, verb: str, **more):
         return self.broker.ask(f"/tasks/{task['id']}/{verb}", {"lease": task["lease"], **more})
@@ -78,7 +78,7 @@ def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--server", default="127.0.0.1:4100", type=address, metavar="HOST:PORT")
     parser.add_argument("--queue", default="demo", metavar="NAME")
-    parser.add_argument("--name", default="worker-1", help="what the broker calls this worker")
+    parser.add_argument("--name", default="worker-1", help="this worker's name")
     parser.add_argument("--work-ms", default=300, type=int, metavar="MS")
     parser.add_argument("--visibility-ms", default=10_000, type=int, metavar="MS")
     flags = parser.parse_args()

@@ -1,10 +1,10 @@
-// A worker in TypeScript: takes tasks from a queue, one at a time, does them and says so.
+// A worker in TypeScript: leases tasks from a queue, one at a time, processes them and acks.
 //
 //   node worker.ts [--server HOST:PORT] [--queue NAME] [--name NAME] [--work-ms N]
 //                  [--visibility-ms N]
 import { ask, notABroker, pause, readFlags, stopping } from "./client.ts";
 
-const waitMs = 1_000; // for a task; as long as this a worker that is told to stop may go on
+const waitMs = 1_000; // long-polling timeout; stopping an idle worker can take this long
 
 type Task = { id: string; lease: string; payload: any };
 
@@ -18,7 +18,7 @@ const flags = readFlags({
 const queue = `http://${flags.server}/queues/${encodeURIComponent(flags.queue)}`;
 const visibility_ms = flags["visibility-ms"];
 
-// A demonstration: it waits. Real work, too, should look whether the task is lost.
+// Simulates work by waiting. Real work should also stop when the lease is lost.
 async function work(payload: any, lost: AbortSignal): Promise<void> {
   const isThumbnail = typeof payload?.photo === "string" && Number.isInteger(payload.width);
   if (!isThumbnail) throw new Error("the payload is not a thumbnail");
@@ -30,13 +30,13 @@ function tell(task: Task, verb: string, more = {}) {
   return ask(`${queue}/tasks/${task.id}/${verb}`, { lease: task.lease, ...more });
 }
 
-// Has the lease extended whenever a third of it is over, while the work goes on.
+// While the work runs, extends the lease each time a third of it has passed.
 async function keep(task: Task, ended: AbortSignal, lost: AbortController): Promise<void> {
   while (!lost.signal.aborted) {
     await pause(visibility_ms / 3, ended);
     if (ended.aborted) return;
     const answer = await tell(task, "extend", { visibility_ms });
-    // Somebody else may have the task: to go on would do it twice.
+    // Another worker may hold the task, so stop working on it.
     if (answer !== undefined && answer.status !== 204) lost.abort();
   }
 }
@@ -51,16 +51,16 @@ async function doTask(task: Task): Promise<void> {
   try {
     await work(task.payload, lost.signal);
   } catch (error) {
-    verb = "nack"; // somebody else may have more luck
-    words = `not done (${(error as Error).message}), given back after`;
+    verb = "nack"; // another attempt may succeed
+    words = `not done (${(error as Error).message}), nacked after`;
   }
   ended.abort();
   await keeping;
   const answer = await tell(task, verb);
   if (answer === undefined) {
-    words = "no answer from the broker; it comes back if its lease expires, after";
+    words = "no reply from the broker (it is redelivered if its lease expires) after";
   } else if (answer.status !== 204) {
-    words = "no longer this worker's after"; // 409: its lease ended, or an ack before arrived
+    words = "no longer this worker's after"; // 409: lease expired, or already acked
   }
   console.log(`task ${task.id}  ${words} ${Math.round(performance.now() - begun)} ms`);
 }

@@ -1,9 +1,9 @@
-# The store in containers: three nodes, each with a volume of its own. From this folder:
+# The store in containers: three nodes, each with its own volume. From this folder:
 #
 #   docker compose up --build          (with Compose 1: docker-compose up --build)
 #
 # In another terminal: docker compose kill store-3, docker compose start store-3, docker compose pause store-2.
-# The first time takes a few minutes. docker compose down --volumes leaves nothing behind.
+# The first build takes a few minutes. docker compose down --volumes removes the containers and their data.
 #
 # For the core in Python (or typescript): LAB_LANGUAGE=python docker compose up --build
 

@@ -1,10 +1,10 @@
-# The chat in containers: a broker with a volume, and two servers, which keep nothing. From this folder:
+# The chat in containers: a broker with a volume, and two stateless servers. From this folder:
 #
 #   docker compose up --build          (with Compose 1: docker-compose up --build)
 #
 # Then open http://127.0.0.1:4301 and http://127.0.0.1:4302, and talk. In another terminal: docker compose kill chat-1,
 # docker compose start chat-1, docker compose pause chat-broker.
-# The first time takes a few minutes. docker compose down --volumes leaves nothing behind.
+# The first build takes a few minutes. docker compose down --volumes removes the containers and their data.
 #
 # For the core in Python (or typescript): LAB_LANGUAGE=python docker compose up --build
 

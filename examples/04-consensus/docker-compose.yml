@@ -1,9 +1,9 @@
-# The cluster in containers: five nodes, each with a volume of its own. From this folder:
+# The cluster in containers: five nodes, each with its own volume. From this folder:
 #
 #   docker compose up --build          (with Compose 1: docker-compose up --build)
 #
 # In another terminal: docker compose kill node-1, docker compose start node-1, docker compose pause node-2.
-# The first time takes a few minutes. docker compose down --volumes leaves nothing behind.
+# The first build takes a few minutes. docker compose down --volumes removes the containers and their data.
 #
 # For the core in Python (or typescript): LAB_LANGUAGE=python docker compose up --build
 

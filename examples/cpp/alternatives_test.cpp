@@ -49,7 +49,7 @@ TEST(Cpp, OneAlternativeCanBeAskedForByItsType) {
 }
 
 // ANCHOR: optional
-/// When the first of these leases ends, by task; nothing when there are none.
+/// The earliest expiry among these leases, or nothing if there are none.
 std::optional<core::Instant> first_end(const std::map<int, core::Instant>& leases) {
   std::optional<core::Instant> first;
   for (const auto& [task, end] : leases) {
@@ -74,18 +74,18 @@ TEST(Cpp, AnOptionalIsEmptiedByResetAndHasItsOwnDefault) {
 }
 
 // ANCHOR: expected
-using Answer = std::expected<std::uint64_t, core::CallError>;  // a task, or why none
+using Answer = std::expected<std::uint64_t, core::CallError>;  // a task ID or an error
 
 std::string next_step(const Answer& answer) {
   if (answer) return "task " + std::to_string(*answer) + " is stored";
   if (answer.error() == core::CallError::refused) return "nothing was changed";
-  return "nobody knows: ask again, under the same key";
+  return "outcome unknown: retry with the same key";
 }
 
 TEST(Cpp, AnExpectedHoldsAValueOrAnError) {
   EXPECT_EQ(next_step(7u), "task 7 is stored");
   EXPECT_EQ(next_step(std::unexpected(core::CallError::unknown)),
-            "nobody knows: ask again, under the same key");
+            "outcome unknown: retry with the same key");
 }
 // ANCHOR_END: expected
 

@@ -24,8 +24,8 @@ TEST(Cpp, ALambdaCanLookAtAVariableOrHaveACopy) {
   EXPECT_EQ(held.size(), 1u);
 
   std::uint64_t term = 4;
-  const auto term_now = [&term] { return term; };   // looks at the variable
-  const auto term_asked = [term] { return term; };  // has a copy, made here
+  const auto term_now = [&term] { return term; };   // refers to the variable
+  const auto term_asked = [term] { return term; };  // copies it now
   term = 5;
   EXPECT_EQ(term_now(), 5u);
   EXPECT_EQ(term_asked(), 4u);
@@ -45,7 +45,7 @@ TEST(Cpp, AMoveHandsOverWhatAVectorHolds) {
   write.records = std::move(records);
   EXPECT_EQ(write.records.data(), first);  // the same strings, at the same address
 
-  records.clear();  // what is left in it is not said: now it is empty
+  records.clear();  // its contents were unspecified; now it is empty
   records.emplace_back("task 1 leased");
   EXPECT_EQ(records.size(), 1u);
 }
@@ -65,7 +65,7 @@ struct Entry {
   std::string command;
 };
 
-/// Without the entries at the front that the follower has already.
+/// Skips the entries that the follower already has.
 std::span<const Entry> missing(std::span<const Entry> entries, std::size_t known) {
   return entries.subspan(std::min(known, entries.size()));
 }

@@ -24,9 +24,9 @@ TEST(Cpp, ALeaseDoesNotGrowWhenTheTimeOfDayIsSetBack) {
   const core::UnixTime expires_at = now.wall + 30s;
 
   now.mono += 31s;                       // time passes
-  now.wall -= 1h;                        // somebody sets the clock of the machine
-  EXPECT_TRUE(held_until <= now.mono);   // the lease is over
-  EXPECT_FALSE(expires_at <= now.wall);  // the wrong clock says that it is not
+  now.wall -= 1h;                        // the system clock is set back
+  EXPECT_TRUE(held_until <= now.mono);   // the lease has expired
+  EXPECT_FALSE(expires_at <= now.wall);  // by the wall clock, it has not
 }
 // ANCHOR_END: chrono
 
@@ -81,7 +81,7 @@ TEST(Cpp, WhatAListLeavesOutHasItsDefault) {
   EXPECT_EQ(brief.max, 1u);
 
   std::vector<LeasedTask> tasks;
-  tasks.push_back({{7}, {1, 3}, "photo-7"});  // a TaskId, a LeaseToken, a text
+  tasks.push_back({{7}, {1, 3}, "photo-7"});  // a TaskId, a LeaseToken, a string
   EXPECT_EQ(tasks.front().token.number, 3u);
 }
 // ANCHOR_END: aggregate

@@ -13,8 +13,8 @@ net::HttpResponse not_done(unsigned status, std::string_view reason, std::string
 
 net::HttpResponse unknown() {
   return net::problem(504,
-                      "No answer came in time. The change may have been made, may still be made, "
-                      "or not: nobody can tell.",
+                      "The request timed out. The change may or may not have been made, and may "
+                      "still take effect.",
                       {{"reason", reason::unknown}, {"outcome", "unknown"}});
 }
 

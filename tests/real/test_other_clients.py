@@ -184,7 +184,7 @@ class OtherClients(ClientTest):
                 broker = self.broker()
                 broker.enqueue('"nonsense"')
                 worker = self.client(language, "worker", broker.address)
-                worker.wait_for_line(r"task 1  not done \(the payload is not a thumbnail\), given back")
+                worker.wait_for_line(r"task 1  not done \(the payload is not a thumbnail\), nacked")
                 self.assertEqual(worker.stop(), 0)
 
     def test_a_task_that_is_somebody_elses_is_given_up(self):
@@ -216,7 +216,7 @@ class OtherClients(ClientTest):
                 stopped = self.client(language, "producer", broker.address)
                 wait_for(lambda: self.refusals(broker) >= 2, "the refusal of the third")
                 self.assertEqual(stopped.stop(), 0)
-                self.assertTrue(stopped.said("stopped without an answer"), stopped.lines)
+                self.assertTrue(stopped.said("stopped without a reply"), stopped.lines)
 
     def refusals(self, broker) -> int:
         metrics = broker.ask("GET", "/metrics")[2].decode()

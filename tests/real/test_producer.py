@@ -82,7 +82,7 @@ class Producers(RealTest):
     def test_many_jobs_a_second_are_told_in_one_line_a_second(self):
         broker = self.broker()
         producer = self.start("producer", "--server", broker.address, "--rate", 200)
-        producer.wait_for_line(r"\d+ tasks stored, \d+ requests not answered yet")
+        producer.wait_for_line(r"\d+ tasks stored, \d+ requests in flight")
         self.assertFalse(producer.said("task 1  stored"), producer.lines)
 
     def test_a_full_queue_makes_the_producer_wait_and_lose_nothing(self):

@@ -164,7 +164,7 @@ class Workers(RealTest):
         self.assertEqual(worker.stop(), 0)
         counts = broker.counts()
         self.assertEqual((counts["pending"], counts["processing"]), (1, 0))
-        self.assertTrue(broker.said("task 1  returned: ann could not do it"))
+        self.assertTrue(broker.said("task 1  returned: ann sent a nack"))
 
     def test_a_stopped_worker_whose_broker_is_gone_ends_and_says_what_it_does_not_know(self):
         broker = self.broker()
@@ -173,7 +173,7 @@ class Workers(RealTest):
         broker.wait_for_line("leased to ann")
         broker.kill()
         self.assertEqual(worker.stop(), 0)
-        self.assertTrue(worker.said("without a word from the broker about 1 of its tasks"))
+        self.assertTrue(worker.said("without a reply from the broker about 1 of its tasks"))
 
     def test_clients_find_the_broker_again_and_say_so(self):
         data = self.folder / "data"
@@ -216,7 +216,7 @@ class Producers(RealTest):
         producer = self.start("producer", "--server", broker.address, "--rate", 0.01)
         producer.wait_for_line("connected to")
         self.assertEqual(producer.stop(), 0)
-        self.assertTrue(producer.said("without an answer to 1 of its jobs"), producer.lines)
+        self.assertTrue(producer.said("without a reply to 1 of its jobs"), producer.lines)
 
 
 if __name__ == "__main__":

@@ -99,7 +99,7 @@ std::string words_of(Refusal reason) {
     case Refusal::not_failed:
       return "the task is not a dead letter; nothing was changed";
     case Refusal::no_room:
-      return "the broker's disk is full; acks and nacks are still taken";
+      return "the broker's disk is full; acks and nacks are still accepted";
   }
   return "";
 }

@@ -1,18 +1,18 @@
-# The broker's HTTP, for people and for tools. The broker serves this file at /openapi.yaml; a test
-# sends it thousands of requests drawn from it, and compares every answer with what stands here.
+# The broker's HTTP API, which the broker serves at /openapi.yaml. A test generates thousands of
+# requests from this file and checks every response against it.
 openapi: 3.1.0
 info:
   title: A task queue
   version: "1"
-  summary: Keeps each task until a worker has done it.
+  summary: Stores each task until a worker acknowledges it.
   description: |
-    A producer puts tasks into a queue, which comes into being with its first task. A worker leases
-    a task for a time, does it, and acks it with the token of that lease; when the lease ends first,
-    somebody else gets the task.
+    A producer enqueues tasks, and a queue is created with its first task. A worker leases a task,
+    processes it, and acks it with the lease's token. If the lease expires first, the task is
+    redelivered.
 
-    HEAD is taken wherever GET is. Integers have no exponent. Every error is a problem document
-    (RFC 9457). Beside those that stand here, any request may be told, as over any HTTP: 403 or 421
-    (a foreign Origin or Host), 408 (it did not arrive whole), 413 (a body above 1 MiB), 417, 431,
+    HEAD is accepted wherever GET is. Integers have no exponent. Every error is a problem document
+    (RFC 9457). Besides the responses listed here, any request may get 403 or 421 (a foreign
+    Origin or Host), 408 (an incomplete request), 413 (a body above 1 MiB), 417, 431,
     501, 505, 503 (too many connections, a stalled disk, or the broker is stopping) and 504 (timed
     out; the outcome is unknown). A write with a conditional or range header gets 400, and one with
     a Content-Encoding gets 415.
@@ -22,7 +22,7 @@ paths:
   /queues:
     get:
       operationId: list_queues
-      summary: Every queue, by name
+      summary: List the queues by name
       responses:
         "200":
           description: The queues.
@@ -41,7 +41,7 @@ paths:
     parameters: [{$ref: "#/components/parameters/Queue"}]
     get:
       operationId: inspect_queue
-      summary: How it stands with a queue
+      summary: Get a queue's status
       responses:
         "200":
           description: Its settings and counts.
@@ -51,7 +51,7 @@ paths:
         "405": {$ref: "#/components/responses/OtherMethod"}
     put:
       operationId: set_queue
-      summary: Choose a queue's settings, all at once, and make the queue if there is none
+      summary: Replace a queue's settings, creating the queue if necessary
       requestBody:
         required: true
         content: {application/json: {schema: {$ref: "#/components/schemas/NewSettings"}}}
@@ -67,7 +67,7 @@ paths:
     parameters: [{$ref: "#/components/parameters/Queue"}]
     post:
       operationId: enqueue
-      summary: Put tasks into a queue, all of them or none
+      summary: Enqueue tasks atomically
       description: |
         If the response is lost, the tasks may or may not be stored. For an hour, a retry with the same
         idempotency_key returns the original id. A single task may carry its key in the
@@ -90,7 +90,7 @@ paths:
                       items: {$ref: "#/components/schemas/NewTask"}
       responses:
         "201":
-          description: They are durable. The ids, in the order of the tasks.
+          description: The tasks are durable. Their ids are in the order of the request.
           content:
             application/json:
               schema:
@@ -118,7 +118,7 @@ paths:
     parameters: [{$ref: "#/components/parameters/Queue"}]
     post:
       operationId: lease
-      summary: Take tasks out of a queue for a time; if there are none, wait for one
+      summary: Lease tasks, waiting for one if the queue is empty
       requestBody:
         required: true
         content:
@@ -134,7 +134,7 @@ paths:
                 wait_ms: {type: integer, minimum: 0, maximum: 30000, default: 0}
       responses:
         "200":
-          description: The tasks that the worker now holds; none when there was nothing until the wait ended.
+          description: The tasks that the worker now holds; empty if the wait timed out.
           content:
             application/json:
               schema:
@@ -168,7 +168,7 @@ paths:
     parameters: [{$ref: "#/components/parameters/Queue"}]
     post:
       operationId: ack_many
-      summary: These tasks are done; each is judged by itself
+      summary: Ack several tasks, each accepted or rejected individually
       requestBody:
         required: true
         content:
@@ -191,7 +191,7 @@ paths:
                       lease: {$ref: "#/components/schemas/LeaseToken"}
       responses:
         "200":
-          description: Those that are completed now, and those of which nothing changed.
+          description: The tasks that are now completed, and those whose ack was rejected.
           content:
             application/json:
               schema:
@@ -217,10 +217,10 @@ paths:
     parameters: [{$ref: "#/components/parameters/Queue"}, {$ref: "#/components/parameters/Task"}]
     get:
       operationId: look_at_task
-      summary: What is known about a task
+      summary: Get a task
       responses:
         "200":
-          description: The task. The last 1,000 that were completed can still be looked at.
+          description: The task. The last 1,000 completed tasks remain available.
           content: {application/json: {schema: {$ref: "#/components/schemas/Task"}}}
         "400": {$ref: "#/components/responses/BadRequest"}
         "404": {$ref: "#/components/responses/NotFound"}
@@ -230,7 +230,7 @@ paths:
     parameters: [{$ref: "#/components/parameters/Queue"}, {$ref: "#/components/parameters/Task"}]
     post:
       operationId: ack
-      summary: The task is done
+      summary: Ack a task
       requestBody: {$ref: "#/components/requestBodies/Lease"}
       responses:
         "204": {description: It is completed.}
@@ -244,11 +244,11 @@ paths:
     parameters: [{$ref: "#/components/parameters/Queue"}, {$ref: "#/components/parameters/Task"}]
     post:
       operationId: nack
-      summary: The task could not be done; somebody else gets it, after a pause
+      summary: Nack a task, so that it is redelivered after a backoff
       requestBody: {$ref: "#/components/requestBodies/Lease"}
       responses:
         "204":
-          description: It is given back; after its last attempt it is a dead letter.
+          description: The task is requeued, or becomes a dead letter if that was its last attempt.
           links:
             Retry:
               operationId: retry_dead
@@ -266,7 +266,7 @@ paths:
     parameters: [{$ref: "#/components/parameters/Queue"}, {$ref: "#/components/parameters/Task"}]
     post:
       operationId: extend
-      summary: The work takes longer; the lease is to end visibility_ms from now
+      summary: Extend a lease to visibility_ms from now
       requestBody:
         required: true
         content:
@@ -290,7 +290,7 @@ paths:
     parameters: [{$ref: "#/components/parameters/Queue"}]
     get:
       operationId: list_dead
-      summary: The dead letters of a queue, by id
+      summary: List a queue's dead letters by id
       parameters:
         - name: after
           in: query
@@ -301,7 +301,7 @@ paths:
           schema: {type: integer, minimum: 1, maximum: 100, default: 100}
       responses:
         "200":
-          description: Up to max of them, and whether there are more with higher ids.
+          description: Up to max dead letters, and whether there are more with higher ids.
           content:
             application/json:
               schema:
@@ -322,7 +322,7 @@ paths:
     parameters: [{$ref: "#/components/parameters/Queue"}, {$ref: "#/components/parameters/Task"}]
     post:
       operationId: retry_dead
-      summary: Give a dead letter all its attempts again
+      summary: Retry a dead letter, resetting its attempts
       requestBody:
         required: false
         content: {application/json: {schema: {type: object, additionalProperties: false}}}
@@ -338,7 +338,7 @@ paths:
     parameters: [{$ref: "#/components/parameters/Queue"}, {$ref: "#/components/parameters/Task"}]
     delete:
       operationId: drop_dead
-      summary: Throw a dead letter away
+      summary: Delete a dead letter
       responses:
         "204": {description: It is gone.}
         "400": {$ref: "#/components/responses/BadRequest"}
@@ -349,10 +349,10 @@ paths:
   /health:
     get:
       operationId: health
-      summary: Is the broker well?
+      summary: Liveness check
       responses:
         "200":
-          description: It is.
+          description: The broker is running.
           content:
             application/json:
               schema:
@@ -365,10 +365,10 @@ paths:
   /ready:
     get:
       operationId: ready
-      summary: Can the broker accept tasks?
+      summary: Readiness check
       responses:
         "200":
-          description: It can.
+          description: The broker can accept tasks.
           content:
             application/json:
               schema:
@@ -378,7 +378,7 @@ paths:
                 properties: {status: {const: ready}}
         "405": {$ref: "#/components/responses/OtherMethod"}
         "503":
-          description: It cannot. The reason is disk_full or disk_stalled.
+          description: The broker cannot accept tasks. The reason is disk_full or disk_stalled.
           headers:
             Retry-After: {required: true, schema: {type: integer, minimum: 1}, description: Seconds.}
           content: {application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}}
@@ -386,7 +386,7 @@ paths:
   /metrics:
     get:
       operationId: metrics
-      summary: Numbers for Prometheus
+      summary: Prometheus metrics
       responses:
         "200":
           description: Counters and gauges in Prometheus's text format.
@@ -396,13 +396,13 @@ paths:
   /state:
     get:
       operationId: state
-      summary: What the broker holds
+      summary: The broker's state, for the dashboard
       responses:
         "200":
           description: |
-            The queues, and a hundred tasks at most, without their payloads: first those that are held, then
-            those that wait for their time, both by when that is over; then the oldest of the others. Then what
-            the broker was asked since its start: who works, what they hold, and how that ended.
+            The queues and up to a hundred tasks, without payloads: leased tasks first, then delayed ones, both
+            ordered by deadline, then the oldest of the rest. Also the activity since the broker started: the
+            workers, their leases, and the outcome of each attempt.
           content:
             application/json:
               schema:
@@ -416,13 +416,13 @@ paths:
                     maxItems: 100
                     items: {$ref: "#/components/schemas/Task"}
                   workers:
-                    description: Those that were heard last.
+                    description: The most recently seen workers.
                     type: array
                     maxItems: 100
                     items: {$ref: "#/components/schemas/Worker"}
                   held: {type: array, items: {$ref: "#/components/schemas/HeldTask"}}
                   completed:
-                    description: The last of them, and who had them. The newest comes last.
+                    description: The most recent ones and their workers, newest last.
                     type: array
                     maxItems: 20
                     items: {$ref: "#/components/schemas/HeldTask"}
@@ -448,10 +448,10 @@ paths:
   /:
     get:
       operationId: page
-      summary: The live page, for a person
+      summary: The dashboard
       responses:
         "200":
-          description: It shows what /state and the dead letters say, and asks again twice a second.
+          description: A page that shows /state and the dead letters, refreshed twice a second.
           content: {text/html: {schema: {type: string}}}
         "400": {$ref: "#/components/responses/BadRequest"}
         "405": {$ref: "#/components/responses/OtherMethod"}
@@ -459,10 +459,10 @@ paths:
   /page.css:
     get:
       operationId: page_style
-      summary: Of the live page
+      summary: Part of the dashboard
       responses:
         "200":
-          description: How it looks.
+          description: Its stylesheet.
           content: {text/css: {schema: {type: string}}}
         "400": {$ref: "#/components/responses/BadRequest"}
         "405": {$ref: "#/components/responses/OtherMethod"}
@@ -470,10 +470,10 @@ paths:
   /page.js:
     get:
       operationId: page_script
-      summary: Of the live page
+      summary: Part of the dashboard
       responses:
         "200":
-          description: What it does.
+          description: Its main script.
           content: {text/javascript: {schema: {type: string}}}
         "400": {$ref: "#/components/responses/BadRequest"}
         "405": {$ref: "#/components/responses/OtherMethod"}
@@ -481,10 +481,10 @@ paths:
   /view.js:
     get:
       operationId: page_view
-      summary: Of the live page
+      summary: Part of the dashboard
       responses:
         "200":
-          description: How what the broker says becomes a picture.
+          description: The script that draws the broker's state.
           content: {text/javascript: {schema: {type: string}}}
         "400": {$ref: "#/components/responses/BadRequest"}
         "405": {$ref: "#/components/responses/OtherMethod"}
@@ -499,10 +499,10 @@ paths:
             part.js, parts.css, picture.js, ports.json, replicas.js, table.js]
     get:
       operationId: page_part
-      summary: What the live pages of all systems share
+      summary: Files shared by the dashboards of all systems
       responses:
         "200":
-          description: A script, or how it looks.
+          description: A script or a stylesheet.
           content:
             text/javascript: {schema: {type: string}}
             text/css: {schema: {type: string}}
@@ -529,53 +529,53 @@ components:
 
   responses:
     BadRequest:
-      description: Something in the request cannot be; detail says what. Nothing was changed.
+      description: The request is invalid; detail says why. Nothing was changed.
       content: {application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}}
     NotFound:
-      description: There is no such queue or task (any more).
+      description: The queue or task does not exist, or no longer does.
       content: {application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}}
     OtherMethod:
-      description: This path has no such method.
+      description: This path does not support the method.
       headers:
-        Allow: {required: true, schema: {type: string}, description: Those that it has.}
+        Allow: {required: true, schema: {type: string}, description: The supported methods.}
       content: {application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}}
     StaleLease:
       description: |
-        The task is completed, or no longer held under this lease: it is, or will be, somebody
-        else's. Nothing was changed.
+        The task is completed, or no longer held under this lease, so another worker has it or
+        will get it. Nothing was changed.
       content: {application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}}
     NotFailed:
-      description: The task is no dead letter. Nothing was changed.
+      description: The task is not a dead letter. Nothing was changed.
       content: {application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}}
     TooLarge:
-      description: A payload is larger than 64 KiB, or the body than 1 MiB. Nothing was changed.
+      description: A payload exceeds 64 KiB, or the body exceeds 1 MiB. Nothing was changed.
       content: {application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}}
     TooMany:
-      description: A limit is reached. Nothing was changed; the same may be taken later.
+      description: A limit is reached. Nothing was changed; retry later.
       headers:
         Retry-After: {required: true, schema: {type: integer, minimum: 1}, description: Seconds.}
       content: {application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}}
     NoRoom:
-      description: The broker's disk is full. Nothing was changed; acks and nacks are still taken.
+      description: The broker's disk is full. Nothing was changed; acks and nacks are still accepted.
       content: {application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}}
 
   schemas:
     Name:
-      description: Of a queue or a worker. It does not begin with a dot, for . and .. in a path mean something else.
+      description: The name of a queue or a worker. It must not begin with a dot, because . and .. are special in paths.
       type: string
       minLength: 1
       maxLength: 100
       pattern: "^[A-Za-z0-9_-][A-Za-z0-9._-]*$"
     TaskId:
-      description: A number, counted from 1, as a text.
+      description: A number from 1, as a string.
       type: string
       pattern: "^(0|[1-9][0-9]{0,18})$"
     LeaseToken:
-      description: Proves that a task was given to whoever shows it. Never given twice.
+      description: A token that identifies one lease of a task. Tokens are never reused.
       type: string
       pattern: "^(0|[1-9][0-9]{0,18})-(0|[1-9][0-9]{0,18})$"
     Count:
-      description: Of a queue's tasks.
+      description: A number of tasks in a queue.
       type: integer
       minimum: 0
       maximum: 100000
@@ -584,7 +584,7 @@ components:
       type: integer
       minimum: 0
     VisibilityMs:
-      description: For how long a task is its worker's alone.
+      description: The duration of the lease.
       type: integer
       minimum: 1
       maximum: 3600000
@@ -598,18 +598,18 @@ components:
         payload:
           description: Any JSON, up to 64 KiB and 31 levels deep. It is kept byte for byte.
         delay_ms:
-          description: Nobody gets the task before.
+          description: The delay before the task becomes available.
           type: integer
           minimum: 0
           maximum: 604800000
           default: 0
         max_attempts:
-          description: Then it is a dead letter. Left out, the queue's setting.
+          description: Attempts before the task becomes a dead letter. Defaults to the queue's setting.
           type: integer
           minimum: 1
           maximum: 100
         idempotency_key:
-          description: The task is stored once, however often the key is sent.
+          description: Retries with the same key store the task only once.
           type: string
           minLength: 1
           maxLength: 200
@@ -628,7 +628,7 @@ components:
         payload: {}
 
     Task:
-      description: What does not apply to its state is left out.
+      description: Fields that do not apply to the task's state are omitted.
       type: object
       required: [id, queue, state, attempts, max_attempts, enqueued_at_ms]
       additionalProperties: false
@@ -643,14 +643,14 @@ components:
         expires_at_ms: {$ref: "#/components/schemas/UnixMs"}
         worker: {$ref: "#/components/schemas/Name"}
         ended_at_ms: {$ref: "#/components/schemas/UnixMs"}
-        reason: {description: How a failed one ended., enum: [nacked, expired]}
+        reason: {description: Why the last attempt failed., enum: [nacked, expired]}
         payload: {}
         payload_text: {$ref: "#/components/schemas/PayloadText"}
 
     PayloadText:
       description: |
-        In lists: the payload as it came, of a long one the first 200 bytes and "…". For people: a program that
-        reads JSON as JavaScript does rounds large numbers.
+        In lists, the payload as received, truncated to 200 bytes and "…". This is for display, because
+        JSON parsers such as JavaScript's round large numbers.
       type: string
 
     Worker:
@@ -661,7 +661,7 @@ components:
         worker: {$ref: "#/components/schemas/Name"}
         queue: {$ref: "#/components/schemas/Name"}
         heard_at_ms: {$ref: "#/components/schemas/UnixMs"}
-        asking: {type: boolean, description: Whether it waits for a task.}
+        asking: {type: boolean, description: Whether it is waiting for a task.}
 
     HeldTask:
       type: object
@@ -674,7 +674,7 @@ components:
         attempt: {type: integer, minimum: 1, maximum: 100}
         max_attempts: {type: integer, minimum: 1, maximum: 100}
         heard_at_ms:
-          description: When the worker took it, or last asked for more time.
+          description: When the worker leased the task, or last extended the lease.
           type: integer
           minimum: 0
         expires_at_ms: {$ref: "#/components/schemas/UnixMs"}
@@ -688,14 +688,14 @@ components:
         at_ms: {$ref: "#/components/schemas/UnixMs"}
         turn:
           description: |
-            The worker said nothing until its lease was over (expired), or could not do the task (returned); a
-            worker got it for another attempt (leased), and was done (completed); somebody whose lease was over
-            came back with it (late). A worker got it while another had it (shared): that broker is wrong.
+            The lease expired (expired); the worker sent a nack (returned); the task was redelivered (leased)
+            and acked (completed); a worker reported after its lease had expired (late); or two workers held
+            the task at once (shared), which is a bug in the broker.
           enum: [expired, returned, leased, completed, late, shared]
         task: {$ref: "#/components/schemas/HeldTask"}
 
     NewSettings:
-      description: What is left out is for the broker to choose.
+      description: Omitted settings take the broker's defaults.
       type: object
       additionalProperties: false
       properties:
@@ -706,7 +706,7 @@ components:
           maximum: 100000
         max_attempts: {type: integer, minimum: 1, maximum: 100}
         dead_letters_to:
-          description: Null, left out, or this queue's own name, dead letters stay in it.
+          description: If this is null, omitted or the queue's own name, dead letters stay in the queue.
           oneOf: [{$ref: "#/components/schemas/Name"}, {type: "null"}]
 
     Queue:
@@ -741,9 +741,9 @@ components:
         type: {const: about:blank}
         title: {type: string}
         status: {type: integer, minimum: 400, maximum: 599}
-        detail: {type: string, description: A sentence for a person.}
+        detail: {type: string, description: A human-readable explanation.}
         reason:
-          description: Missing where the request did not get as far as the queue.
+          description: Absent if the request was rejected before it reached the queue.
           enum: [bad_name, bad_request, payload_too_large, no_such_queue, no_such_task,
                  stale_lease, queue_full, too_many_queues, too_many_leases, too_many_waiting,
                  too_many_keys, not_failed, no_room, disk_full, disk_stalled, unknown]

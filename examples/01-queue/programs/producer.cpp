@@ -1,4 +1,4 @@
-// The producer: puts tasks into a queue, a few a second.
+// The producer: enqueues tasks at a fixed rate.
 #include <chrono>
 #include <expected>
 #include <fstream>
@@ -19,10 +19,10 @@ namespace {
 
 using Host = net::ClientHost<queue::Client, queue::LoggingApi>;
 
-/// How long the broker may take, when the producer stops, to answer what is under way.
+/// On shutdown, how long to wait for replies to the requests in flight.
 constexpr std::chrono::milliseconds last_answer_limit(1'000);
 
-/// Above so many jobs a second their number is told, and not each of them.
+/// Above this many jobs per second, log totals instead of each task.
 constexpr double told_one_by_one = 20;
 
 struct Flags {
@@ -30,7 +30,7 @@ struct Flags {
   double rate = 2;
   std::uint64_t count = 0;
   std::string payload_file;
-  bool once_each = false;  // the payloads of the file
+  bool once_each = false;  // send each payload in the file exactly once
   std::uint32_t batch = 1;
   std::uint32_t delay_ms = 0;
   std::uint32_t max_attempts = 0;
@@ -63,7 +63,7 @@ std::expected<std::vector<core::Bytes>, std::string> read_payloads(const std::st
 
 class Producer {
  public:
-  /// Without `payloads` it makes some up.
+  /// Generates payloads if `payloads` is empty.
   Producer(const Flags& flags, std::vector<core::Bytes> payloads)
       : flags_(flags), payloads_(std::move(payloads)) {}
 
@@ -98,7 +98,7 @@ class Producer {
                                       "  not stored yet: " + name_of(delayed.reason) +
                                       "; trying again later");
                    },
-                   [](const auto&) {},  // what only workers are told
+                   [](const auto&) {},  // the other outcomes concern workers
                },
                outcome);
   }
@@ -145,7 +145,7 @@ class Producer {
   void tell_progress() {
     if (stored_ != told_) {
       net::log_info(std::to_string(stored_) + " tasks stored, " + std::to_string(made_ - ended_) +
-                    " requests not answered yet");
+                    " requests in flight");
     }
     told_ = stored_;
     host_->after(std::chrono::seconds(1), [this] { tell_progress(); });
@@ -160,8 +160,8 @@ class Producer {
     stopping_ = true;
     if (ended_ == made_) return host_->stop();
     host_->after(last_answer_limit, [this] {
-      net::log_warning("stopped without an answer to " + std::to_string(made_ - ended_) +
-                       " of its jobs: whether they are stored is unknown");
+      net::log_warning("stopped without a reply to " + std::to_string(made_ - ended_) +
+                       " of its jobs: they may or may not be stored");
       host_->stop();
     });
   }
@@ -169,11 +169,11 @@ class Producer {
   Flags flags_;
   std::vector<core::Bytes> payloads_;
   Host* host_ = nullptr;
-  std::uint64_t made_ = 0;    // jobs: a request each
-  std::uint64_t ended_ = 0;   // of those
-  std::uint64_t tasks_ = 0;   // made
-  std::uint64_t stored_ = 0;  // of those
-  std::uint64_t told_ = 0;    // of those
+  std::uint64_t made_ = 0;    // jobs submitted, one request each
+  std::uint64_t ended_ = 0;   // jobs finished
+  std::uint64_t tasks_ = 0;   // tasks created
+  std::uint64_t stored_ = 0;  // tasks acknowledged
+  std::uint64_t told_ = 0;    // stored_ at the last progress line
   bool has_failed_ = false;
   bool was_throttled_ = false;
   bool stopping_ = false;

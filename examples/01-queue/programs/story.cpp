@@ -67,8 +67,7 @@ void ToldQueue::remember(const Record& record) {
 
 /// How the attempt of its holder ended.
 std::string ToldQueue::in_vain(TaskId task, ReturnReason reason) const {
-  return holders_.at(task) +
-         (reason == ReturnReason::nacked ? " could not do it" : "'s lease expired");
+  return holders_.at(task) + (reason == ReturnReason::nacked ? " sent a nack" : "'s lease expired");
 }
 
 std::optional<std::string> ToldQueue::line_of(const Record& record) const {
@@ -101,17 +100,17 @@ std::optional<std::string> ToldQueue::line_of(const Record& record) const {
           },
           [&](const TaskFailed& failed) -> Line {
             return about(failed.task) + "failed: " + in_vain(failed.task, failed.reason) +
-                   "; a dead letter now";
+                   "; now a dead letter";
           },
           [&](const TaskMoved& moved) -> Line {
             return about(moved.task) + "moved to " + moved.to + ": " +
                    in_vain(moved.task, moved.reason);
           },
           [](const TaskRetried& retried) -> Line {
-            return about(retried.task) + "retried: a dead letter no more";
+            return about(retried.task) + "retried: no longer a dead letter";
           },
           [](const TaskDropped& dropped) -> Line {
-            return about(dropped.task) + "dropped: a dead letter thrown away";
+            return about(dropped.task) + "dropped: the dead letter was deleted";
           },
           [](const auto&) -> Line { return {}; },  // keys, and what only a snapshot says
       },

@@ -1,5 +1,5 @@
-// The worker: takes tasks, makes a thumbnail of each photo, and says that it is done. The work is a
-// demonstration: it waits, and now and then it fails.
+// The worker: leases tasks, makes a thumbnail of each photo, and acks. The work is simulated: it
+// waits, and fails at a configurable rate.
 #include <chrono>
 #include <map>
 #include <string>
@@ -17,8 +17,8 @@ using Host = net::ClientHost<queue::Client, queue::LoggingApi>;
 using Clock = std::chrono::steady_clock;
 using std::chrono::milliseconds;
 
-/// When the worker stops: how long the broker may take to say that it has a task back, and how long
-/// one may be on its way that was given to the worker just before.
+/// On shutdown, how long to wait for the reply to a nack, and for a task that the broker may have
+/// just leased to this worker.
 constexpr milliseconds last_answer_limit(1'000);
 
 struct Flags {
@@ -47,7 +47,7 @@ class Worker {
                    [&](const queue::Begin& begin) { work_on(begin.task); },
                    [&](const queue::LeaseLost& lost) { give_up(lost.lease); },
                    [&](const queue::Finished& finished) { tell(finished); },
-                   [](const auto&) {},  // what only producers are told
+                   [](const auto&) {},  // the other outcomes concern producers
                },
                outcome);
   }
@@ -58,7 +58,7 @@ class Worker {
     std::uint32_t attempt = 0;
     std::uint32_t max_attempts = 0;
     Clock::time_point begun;
-    bool ended = false;  // the broker has been told, and has not answered yet
+    bool ended = false;  // the ack or nack is in flight
   };
 
   void work_on(const queue::LeasedTask& leased) {
@@ -74,12 +74,12 @@ class Worker {
     host_->after(milliseconds(flags_.work_ms), [this, lease] { end(lease, !fails()); });
   }
 
-  /// Somebody else may be at it: to go on would only do it twice.
+  /// Another worker may hold the task by now, so continuing would only duplicate the work.
   void give_up(const queue::LeaseToken& lease) {
     const auto found = tasks_.find(lease);
     if (found == tasks_.end() || found->second.ended) return;
     net::log_warning("task " + std::to_string(found->second.id.value) +
-                     "  given up: its lease has ended");
+                     "  abandoned: its lease has expired");
     end(lease, false);
   }
 
@@ -113,11 +113,11 @@ class Worker {
         net::log_info(what + "done in " + after);
         break;
       case queue::Ending::returned:
-        net::log_warning(what + "not done, given back after " + after);
+        net::log_warning(what + "not done, nacked after " + after);
         break;
       case queue::Ending::lost:
         net::log_warning(what + "no longer this worker's after " + after +
-                         ": its lease ended, or it was completed before");
+                         ": its lease expired, or it was already completed");
         break;
     }
     stop_when_finished();
@@ -142,7 +142,7 @@ class Worker {
     for (const auto& [lease, task] : tasks_) end(lease, false);
     host_->after(last_answer_limit, [this] {
       if (tasks_.empty()) return host_->stop();
-      net::log_warning("stopped without a word from the broker about " +
+      net::log_warning("stopped without a reply from the broker about " +
                        std::to_string(tasks_.size()) +
                        " of its tasks: they return to the queue when their leases expire");
       host_->stop();
@@ -156,18 +156,18 @@ class Worker {
 
   Flags flags_;
   Host* host_ = nullptr;
-  std::map<queue::LeaseToken, Task> tasks_;  // begun, and the broker has not answered their end
+  std::map<queue::LeaseToken, Task> tasks_;  // started, and not yet settled with the broker
   double failures_due_ = 0;
   bool has_failed_ = false;
-  bool stopping_ = false;     // takes no more than what is on its way
-  bool expects_more_ = true;  // which may be something
-  bool drained_ = false;      // gives back what it has and what still comes
+  bool stopping_ = false;     // requests no more tasks
+  bool expects_more_ = true;  // a leased task may still be in flight
+  bool drained_ = false;      // nacks its tasks, and any that still arrive
 };
 
 }  // namespace
 
 int main(int argc, char** argv) {
-  flags::Flags program("A worker: takes tasks from a queue and does them");
+  flags::Flags program("A worker: leases tasks from a queue and processes them");
   Flags flags;
   queue::ClientConfig config;
   config.name = "worker-1";

@@ -46,8 +46,8 @@ std::optional<std::string> misfit(const Command& command, const Result& result) 
   const std::string_view right = answer_to(command);
   const std::string_view given = wire::name_of(result);
   if (given == right || std::holds_alternative<Refused>(result)) return {};
-  return "the broker answers " + std::string(wire::name_of(command)) + " with " +
-         std::string(given) + ": " + std::string(right) + " or refused would answer it";
+  return "the broker replied to " + std::string(wire::name_of(command)) + " with " +
+         std::string(given) + "; expected " + std::string(right) + " or refused";
 }
 
 }  // namespace
@@ -76,8 +76,7 @@ void Promises::broken(Promise promise, std::optional<TaskId> about, std::string 
 void Promises::broken_since(Promise promise, TaskId about, std::uint64_t incarnation,
                             std::string what) {
   if (incarnation == incarnation_) return broken(promise, about, std::move(what));
-  broken(Promise::survives_restart, about,
-         std::move(what) + "; that was before the broker's crash");
+  broken(Promise::survives_restart, about, std::move(what) + " (the broker crashed in between)");
 }
 
 // ---- What clients do ----------------------------------------------------------------------------
@@ -240,13 +239,13 @@ Promises::Task& Promises::hear_of(TaskId id, const std::string& queue, const cor
   const bool was_sent = sent != sent_.end() && sent->second.queue == queue;
   if (!was_sent) {
     broken(Promise::payload_kept, id,
-           name_of(id) + " has bytes that nobody uploaded to the queue " + queue);
+           name_of(id) + " has a payload that was never enqueued in " + queue);
   }
   Task* known = find(id);
   if (known != nullptr && was_sent && known->payload != payload) {
     const bool is_older = known->heard_of != incarnation_;
     broken_since(Promise::payload_kept, id, known->heard_of,
-                 name_of(id) + " has the number of another task");
+                 name_of(id) + " has the ID of an earlier task");
     if (is_older) *known = {};  // from here on it is the new one
   }
   const bool is_new = known == nullptr || known->heard_of == 0;
@@ -262,8 +261,8 @@ Promises::Task& Promises::hear_of(TaskId id, const std::string& queue, const cor
 void Promises::see_enqueued(const Enqueue& command, const Enqueued& enqueued) {
   if (enqueued.tasks.size() != command.tasks.size()) {
     return broken(Promise::no_task_lost, {},
-                  "an enqueue of " + std::to_string(command.tasks.size()) +
-                      " tasks was answered with " + std::to_string(enqueued.tasks.size()) + " ids");
+                  "an enqueue of " + std::to_string(command.tasks.size()) + " tasks returned " +
+                      std::to_string(enqueued.tasks.size()) + " ids");
   }
   for (std::size_t i = 0; i < enqueued.tasks.size(); ++i) {
     hear_of(enqueued.tasks[i], command.queue, command.tasks[i].payload).owed = true;
@@ -278,14 +277,15 @@ void Promises::see_handed_out(const core::Now& now, const Asked& asked, const Le
     const HandOut& before = *task.holder;
     if (task.end == End::done) {
       broken_since(Promise::one_holder, lease.task, before.incarnation,
-                   name + " was done, and was handed out again");
+                   name + " was delivered again after it was completed");
     } else if (now.mono < before.until) {
-      broken_since(Promise::one_holder, lease.task, before.incarnation,
-                   name + " was handed out again while " + name_of(before.token) + " was running");
+      broken_since(
+          Promise::one_holder, lease.task, before.incarnation,
+          name + " was delivered again while " + name_of(before.token) + " was still valid");
     }
     if (task.tokens.contains(lease.lease)) {
       broken_since(Promise::stale_lease_refused, lease.task, before.incarnation,
-                   name + " was handed out twice under " + name_of(lease.lease));
+                   name + " was delivered twice with " + name_of(lease.lease));
     }
   }
   see_attempt(now, lease.task, task, lease);
@@ -316,7 +316,7 @@ void Promises::see_attempt(const core::Now& now, TaskId id, const Task& task,
   const std::uint32_t most = max_attempts_of(task);
   if (lease.max_attempts != most) {
     broken(Promise::attempts_bounded, id,
-           name + " may be tried " + std::to_string(most) + " times, and its worker was told " +
+           name + " allows " + std::to_string(most) + " attempts, but its lease has max_attempts " +
                std::to_string(lease.max_attempts));
   }
   if (lease.attempt > most || task.handed_out >= most) {
@@ -325,21 +325,23 @@ void Promises::see_attempt(const core::Now& now, TaskId id, const Task& task,
                  name + " got attempt " + std::to_string(task.handed_out + 1) + "; the limit is " +
                      std::to_string(most));
   }
-  if (lease.attempt == 0) broken(Promise::attempts_bounded, id, name + " has an attempt 0");
+  if (lease.attempt == 0)
+    broken(Promise::attempts_bounded, id, name + " was delivered as attempt 0");
   if (!task.holder) return;
   const HandOut& before = *task.holder;
   if (task.end == End::dead) {
     broken_since(Promise::attempts_bounded, id, before.incarnation,
-                 name + " was a dead letter, and got another attempt");
+                 name + " got another attempt after it became a dead letter");
   }
   if (lease.attempt <= before.attempt) {
     broken_since(Promise::attempts_bounded, id, before.incarnation,
-                 name + " was handed out as attempt " + std::to_string(lease.attempt) +
+                 name + " was delivered as attempt " + std::to_string(lease.attempt) +
                      " after attempt " + std::to_string(before.attempt));
   }
   if (now.mono >= before.until && now.mono < before.until + least_pause(before.attempt)) {
-    broken_since(Promise::attempts_bounded, id, before.incarnation,
-                 name + " got no pause after attempt " + std::to_string(before.attempt));
+    broken_since(
+        Promise::attempts_bounded, id, before.incarnation,
+        name + " was retried without a backoff after attempt " + std::to_string(before.attempt));
   }
 }
 
@@ -362,7 +364,7 @@ Promises::HandOut* Promises::see_used(const Asked& asked, const Holding& held) {
   const std::string use =
       "the broker accepted " + name_of(held.lease) + " for " + name_of(held.task);
   if (task == nullptr || !task->holder) {
-    broken(Promise::stale_lease_refused, held.task, use + ", which was never handed out");
+    broken(Promise::stale_lease_refused, held.task, use + ", which was never leased");
     return nullptr;
   }
   HandOut& holder = *task->holder;
@@ -396,7 +398,7 @@ void Promises::see_dead(const TaskInfo& letter) {
   if (task.end == End::done) {
     const std::uint64_t since = task.holder ? task.holder->incarnation : incarnation_;
     return broken_since(Promise::one_holder, letter.task, since,
-                        name + " was done, and is a dead letter");
+                        name + " became a dead letter after it was completed");
   }
   if (letter.attempts < max_attempts_of(task)) {
     broken(Promise::attempts_bounded, letter.task,
@@ -420,7 +422,8 @@ std::optional<std::string> Promises::unserved() const {
   }
   if (!judges(Promise::no_task_lost)) return {};
   for (const auto& [id, task] : tasks_) {
-    if (task.owed && !has_come_to_its_end(task)) return name_of(id) + " has not come to its end";
+    if (task.owed && !has_come_to_its_end(task))
+      return name_of(id) + " is neither completed nor a dead letter";
   }
   return {};
 }
@@ -429,11 +432,11 @@ void Promises::on_overdue(core::Instant) {
   for (const auto& [id, task] : tasks_) {
     if (!task.owed || has_come_to_its_end(task)) continue;
     broken_since(Promise::no_task_lost, id, task.heard_of,
-                 name_of(id) + " was stored, but is neither done nor a dead letter");
+                 name_of(id) + " was stored, but is neither completed nor a dead letter");
     const bool has_attempts_left = task.handed_out < max_attempts_of(task);
     if (!has_attempts_left || !task.holder || !task.holder->nacked) continue;
     broken_since(Promise::attempts_bounded, id, task.holder->incarnation,
-                 name_of(id) + " was given back and not tried again");
+                 name_of(id) + " was nacked and never retried");
   }
 }
 

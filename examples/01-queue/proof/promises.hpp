@@ -35,24 +35,22 @@ enum class Promise : std::uint8_t {
 
 inline constexpr std::array<sim::Promise, 6> all_promises = {{
     {"payload-kept",
-     "A task is handed out with the bytes it was enqueued with, under an id that no other task "
-     "has; "
-     "and nothing is handed out that nobody enqueued."},
+     "Only enqueued tasks are delivered, each with its original payload and a unique ID."},
     {"one-holder",
-     "A task is in one pair of hands at a time: it is handed out again only when the lease before "
-     "has ended, and never once it is done."},
+     "A task has at most one valid lease: it is redelivered only after the previous lease has "
+     "ended, and never after it is completed."},
     {"no-task-lost",
-     "Every task whose enqueue was answered is in the end completed or a dead letter, whoever died "
-     "with it in hand."},
+     "Every acknowledged task is eventually completed or becomes a dead letter, even if a worker "
+     "dies while holding it."},
     {"stale-lease-refused",
-     "Each hand-out has a token of its own; when the lease has ended, by time, ack or nack, it can "
-     "neither ack the task nor nack it nor extend it."},
+     "Each lease has its own token. Once the lease has expired or been acked or nacked, requests "
+     "with that token are rejected."},
     {"attempts-bounded",
-     "A task is tried as often as it may be, counted up from 1, with a pause before each new "
-     "attempt; after the last one it is a dead letter."},
+     "Attempts are numbered from 1 and separated by a backoff. After the last allowed attempt "
+     "fails, the task becomes a dead letter."},
     {"survives-restart",
-     "What the broker answered before it crashed still holds when it is back: tasks, leases, "
-     "attempts, and what is done."},
+     "Everything that the broker acknowledged before a crash still holds after it: tasks, leases, "
+     "attempts and completions."},
 }};
 
 /// It goes on after a broken promise, so that a run tells which of them are kept. What a crash of

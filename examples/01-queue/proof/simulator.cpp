@@ -13,7 +13,7 @@ namespace {
 /// Of promises that no run judges a campaign would say that they were kept.
 std::expected<sim::Plan, std::string> draw_plan(std::uint64_t seed, const sim::Settings& settings) {
   if (std::ranges::count(settings, "promises", &sim::Setting::name) > 0) {
-    return std::unexpected("how many promises are judged is said by --promises N");
+    return std::unexpected("use --promises N to choose how many promises are checked");
   }
   return sim::draw_plan<AnySystem>(seed, settings);
 }

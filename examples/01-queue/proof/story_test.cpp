@@ -98,7 +98,7 @@ TEST_F(Told, TheBrokersLogSaysWhatHappensToATask) {
                         "task 1  leased to ann",
                         "task 1  returned: ann's lease expired; again in ",
                         "task 1  leased to bob  attempt 2",
-                        "task 1  returned: bob could not do it; again in ",
+                        "task 1  returned: bob sent a nack; again in ",
                         "task 1  leased to cid  attempt 3",
                         "task 1  extended by cid, to end in 2.5 s",
                         "task 1  completed by cid",
@@ -130,7 +130,7 @@ TEST_F(Told, TheBrokersLogSaysWhenTheNextAttemptMayBegin) {
   persist();
   const auto& returned = std::get<TaskReturned>(ready_.writes.back().records.at(0));
   ASSERT_GE(returned.delay_ms, 1U);
-  EXPECT_EQ(lines_.back(), "task 1  returned: ann could not do it; again in 0.00" +
+  EXPECT_EQ(lines_.back(), "task 1  returned: ann sent a nack; again in 0.00" +
                                std::to_string(returned.delay_ms) + " s");
 }
 
@@ -142,7 +142,7 @@ TEST_F(Told, TheBrokersLogSaysNothingOfAPauseWhenThereIsNone) {
   lease("ann");
   ask(Nack{"mail", held()});
   persist();
-  EXPECT_EQ(lines_.back(), "task 1  returned: ann could not do it");
+  EXPECT_EQ(lines_.back(), "task 1  returned: ann sent a nack");
 }
 
 TEST_F(Told, TheBrokersLogSaysWhatBecomesOfADeadLetter) {
@@ -157,11 +157,11 @@ TEST_F(Told, TheBrokersLogSaysWhatBecomesOfADeadLetter) {
   EXPECT_EQ(lines_, (Lines{
                         "task 1  enqueued in mail",
                         "task 1  leased to ann",
-                        "task 1  failed: ann could not do it; a dead letter now",
-                        "task 1  retried: a dead letter no more",
+                        "task 1  failed: ann sent a nack; now a dead letter",
+                        "task 1  retried: no longer a dead letter",
                         "task 1  leased to bob",
-                        "task 1  failed: bob's lease expired; a dead letter now",
-                        "task 1  dropped: a dead letter thrown away",
+                        "task 1  failed: bob's lease expired; now a dead letter",
+                        "task 1  dropped: the dead letter was deleted",
                     }));
 }
 
@@ -177,7 +177,7 @@ TEST_F(Told, TheBrokersLogSaysHowAQueueIsSetAndWhereItsDeadLettersGo) {
                         "queue mail  set: up to 100000 tasks, 1 attempts, dead letters to morgue",
                         "task 1  enqueued in mail",
                         "task 1  leased to ann",
-                        "task 1  moved to morgue: ann could not do it",
+                        "task 1  moved to morgue: ann sent a nack",
                     }));
 }
 
@@ -233,7 +233,7 @@ TEST_F(Told, TheBrokersLogKnowsAfterARestartWhoHoldsATask) {
   persist();
   EXPECT_EQ(lines_, (Lines{
                         "task 1  completed by ann",
-                        "task 2  failed: bob could not do it; a dead letter now",
+                        "task 2  failed: bob sent a nack; now a dead letter",
                     }));
 }
 

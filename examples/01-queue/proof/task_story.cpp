@@ -68,22 +68,22 @@ void TaskStory::see_connect(sim::ClientId client, core::SessionId session) {
 std::string TaskStory::words_of(const Command& command) {
   const std::string name = queue::name_of(task_);
   const auto held = holding_of(command, task_);
-  const std::string under = held ? " under " + queue::name_of(held->lease) : "";
-  return std::visit(
-      core::Overloaded{
-          [&](const Enqueue& enqueue) {
-            const bool again =
-                !enqueue.tasks.empty() && !sent_.insert(enqueue.tasks.front().payload).second;
-            return "enqueues " + name + " in " + enqueue.queue + (again ? " again" : "");
-          },
-          [&](const Nack&) { return "gives " + name + " back" + under; },
-          [&](const Extend&) { return "asks for more time for " + name + under; },
-          [&](const Look&) { return "asks about " + name; },
-          [&](const RetryDead&) { return "wants " + name + ", a dead letter, tried again"; },
-          [&](const DropDead&) { return "throws " + name + " away, a dead letter"; },
-          [&](const auto&) { return "says that " + name + " is done," + under; },
-      },
-      command);
+  const std::string under = held ? " with " + queue::name_of(held->lease) : "";
+  return std::visit(core::Overloaded{
+                        [&](const Enqueue& enqueue) {
+                          const bool again = !enqueue.tasks.empty() &&
+                                             !sent_.insert(enqueue.tasks.front().payload).second;
+                          return "enqueues " + name + " in " + enqueue.queue +
+                                 (again ? " again" : "");
+                        },
+                        [&](const Nack&) { return "nacks " + name + under; },
+                        [&](const Extend&) { return "extends " + name + under; },
+                        [&](const Look&) { return "looks up " + name; },
+                        [&](const RetryDead&) { return "retries " + name + ", a dead letter"; },
+                        [&](const DropDead&) { return "drops " + name + ", a dead letter"; },
+                        [&](const auto&) { return "acks " + name + under; },
+                    },
+                    command);
 }
 
 bool TaskStory::concerns(const Call& call) const {
@@ -114,17 +114,19 @@ void TaskStory::see_answer(core::Instant at, sim::ClientId client,
   call.over = true;
   const std::string name = name_of(client);
   if (!answer.result && answer.result.error() == core::CallError::refused) {
-    return say_of(call, at, name + " has no connection, and cannot say so");
+    return say_of(call, at, name + " has no connection, so nothing is sent");
   }
   if (answer.result) {
     if (!call.answered_at || at - *call.answered_at < slow_way) return;
-    say_of(call, at, name + " hears only now what was answered at " + time_of(*call.answered_at));
+    say_of(call, at, name + " receives the reply that was sent at " + time_of(*call.answered_at));
   } else if (call.gave_task) {
     say(at, name + " never learns that it has " + queue::name_of(task_));
   } else if (call.answered_at) {
-    say_of(call, at, name + " never hears what was answered at " + time_of(*call.answered_at));
+    say_of(call, at,
+           name + " never receives the reply that was sent at " + time_of(*call.answered_at));
   } else {
-    say_of(call, at, name + " gets no answer to what it said at " + time_of(call.sent_at));
+    say_of(call, at,
+           name + " gets no reply to the request that it sent at " + time_of(call.sent_at));
   }
 }
 
@@ -139,7 +141,7 @@ void TaskStory::see_outcome(sim::ClientId client, const Outcome& outcome) {
 void TaskStory::say_of_client(core::Instant at, sim::ClientId client, const std::string& what) {
   const std::string words = name_of(client) + " " + what;
   if (at_work_.contains(client)) {
-    return say(at, words + ", with " + queue::name_of(task_) + " in hand");
+    return say(at, words + " while holding " + queue::name_of(task_));
   }
   const std::uint32_t life = lives_[client];
   for (const auto& [id, call] : calls_) {
@@ -182,8 +184,8 @@ void TaskStory::see_start(core::Instant at, const core::Start<Protocol>& start) 
   for (const auto& write : start.recovered.log) {
     is_there = is_there || tells_of(write.records, task_);
   }
-  std::string words = "the broker starts again; its disk ";
-  words += (is_there ? "tells of " : "says nothing of ") + queue::name_of(task_);
+  std::string words = "the broker restarts; its disk ";
+  words += (is_there ? "has a record of " : "has no record of ") + queue::name_of(task_);
   lines_.push_back({at, std::move(words), If::to_the_end});
 }
 
@@ -208,7 +210,7 @@ void TaskStory::see_request(core::Instant at, const core::Request<Protocol>& req
   if (is_of_holder(call->command)) ++holder_->asked_of_it;
   if (at - call->sent_at < slow_way) return;
   say_of(*call, at,
-         "the broker only now hears what " + name_of(call->client) + " said at " +
+         "the broker receives the request that " + name_of(call->client) + " sent at " +
              time_of(call->sent_at));
 }
 
@@ -228,11 +230,12 @@ void TaskStory::see_reply(core::Instant at, const core::Now& now,
   } else if (const DeadLetters* letters = std::get_if<DeadLetters>(&reply.result)) {
     return see_letters(at, *call, *letters);
   } else if (concerns(*call)) {
-    say_of(*call, at,
-           "the broker answers " + name_of(call->client) + ": " + see_result(*call, reply.result));
+    say_of(
+        *call, at,
+        "the broker replies to " + name_of(call->client) + ": " + see_result(*call, reply.result));
   }
   if (call->over) {
-    say_of(*call, at, name_of(call->client) + " does not hear it: that connection is gone");
+    say_of(*call, at, name_of(call->client) + " does not receive it: that connection is closed");
   }
 }
 
@@ -244,11 +247,11 @@ void TaskStory::see_enqueued(core::Instant at, const Call& call, const Enqueued&
   const std::size_t count = std::min(command->tasks.size(), enqueued.tasks.size());
   for (std::size_t i = 0; i < count; ++i) {
     const core::Bytes& payload = command->tasks[i].payload;
-    std::string words = "the broker answers " + name_of(call.client) + ": stored as " +
+    std::string words = "the broker replies to " + name_of(call.client) + ": stored as " +
                         queue::name_of(enqueued.tasks[i]);
     if (enqueued.tasks[i] == task_) {
       const bool is_new = payloads_.insert(payload).second;
-      if (is_new && payloads_.size() > 1) words += ", as another task was before";
+      if (is_new && payloads_.size() > 1) words += ", reusing an ID";
     }
     lines_.push_back({at, std::move(words), If::same_bytes, {payload}});
   }
@@ -273,7 +276,7 @@ void TaskStory::see_leased(core::Instant at, const core::Now& now, Call& call,
               std::to_string(leased.max_attempts) + ", " + queue::name_of(leased.lease));
   if (payloads_.empty()) payloads_.insert(leased.payload);
   if (payloads_.contains(leased.payload)) return;
-  say(at, "those are not the bytes that " + queue::name_of(task_) + " was enqueued with");
+  say(at, "that is not the payload that " + queue::name_of(task_) + " was enqueued with");
 }
 
 /// Dead letters are asked for again and again.
@@ -308,14 +311,15 @@ std::string TaskStory::see_result(const Call& call, const Result& result) {
           [&](const Acked& acked) -> std::string {
             if (std::ranges::count(acked.done, task_) > 0) return see_done(call);
             const auto other = std::ranges::find(acked.refused, task_, &RefusedAck::task);
-            return other == acked.refused.end() ? "nothing of this task" : refused(other->reason);
+            return other == acked.refused.end() ? "no result for this task"
+                                                : refused(other->reason);
           },
           [](const TaskInfo& info) {
             return std::string(wire::name_of(info.state)) + ", " + std::to_string(info.attempts) +
                    " of " + std::to_string(info.max_attempts) + " attempts used";
           },
           [](const Refused& refusal) { return refused(refusal.reason); },
-          [](const auto&) { return std::string("something else than was asked"); },
+          [](const auto&) { return std::string("a result of the wrong type"); },
       },
       result);
 }
@@ -323,8 +327,8 @@ std::string TaskStory::see_result(const Call& call, const Result& result) {
 /// A lease ends without a word.
 void TaskStory::pass(core::Instant now) {
   if (!holder_ || holder_->asked_of_it > 0 || now < holder_->until) return;
-  say(holder_->until,
-      name_of(holder_->client) + " loses it: " + queue::name_of(holder_->lease) + " has run out");
+  say(holder_->until, name_of(holder_->client) +
+                          " loses the task: " + queue::name_of(holder_->lease) + " has expired");
   holder_.reset();
 }
 
@@ -332,26 +336,27 @@ void TaskStory::pass(core::Instant now) {
 
 void TaskStory::see_fault(core::Instant at, const sim::Line& line) {
   pass(at);
-  std::visit(
-      core::Overloaded{
-          [&](const sim::ClientPause& pause) {
-            say_of_client(at, pause.client, "is paused for " + seconds(pause.lasts));
-          },
-          [&](const sim::ClientPartition& wall) {
-            say_of_client(at, wall.client, "is cut off from the broker for " + seconds(wall.lasts));
-          },
-          [&](const sim::Pause& pause) {
-            aside(at, "the broker is paused for " + seconds(pause.lasts));
-          },
-          [&](const sim::ClockJump& jump) {
-            if (!holder_) return;  // it matters to a lease
-            const bool is_back = jump.by < core::Duration(0);
-            aside(at, "the broker's wall clock is set " + seconds(is_back ? -jump.by : jump.by) +
-                          (is_back ? " back" : " ahead"));
-          },
-          [](const auto&) {},  // it shows, where it matters, in what is told anyway
-      },
-      line.action);
+  std::visit(core::Overloaded{
+                 [&](const sim::ClientPause& pause) {
+                   say_of_client(at, pause.client, "is paused for " + seconds(pause.lasts));
+                 },
+                 [&](const sim::ClientPartition& wall) {
+                   say_of_client(at, wall.client,
+                                 "is partitioned from the broker for " + seconds(wall.lasts));
+                 },
+                 [&](const sim::Pause& pause) {
+                   aside(at, "the broker is paused for " + seconds(pause.lasts));
+                 },
+                 [&](const sim::ClockJump& jump) {
+                   if (!holder_) return;  // it matters to a lease
+                   const bool is_back = jump.by < core::Duration(0);
+                   aside(at, "the broker's wall clock is set " +
+                                 seconds(is_back ? -jump.by : jump.by) +
+                                 (is_back ? " back" : " ahead"));
+                 },
+                 [](const auto&) {},  // it shows, where it matters, in what is told anyway
+             },
+             line.action);
 }
 
 void TaskStory::see_finding(core::Instant at, const sim::Finding& finding) {
@@ -373,7 +378,7 @@ std::expected<std::vector<std::string>, std::string> TaskStory::lines() const {
                                              : ", " + std::to_string(known_.begin()->value) +
                                                    " to " + std::to_string(known_.rbegin()->value);
     return std::unexpected("there is no " + queue::name_of(task_) +
-                           " in this run: the broker spoke of " + std::to_string(known_.size()) +
+                           " in this run: the broker reported " + std::to_string(known_.size()) +
                            " tasks" + range);
   }
   std::vector<Line> told;

@@ -2,7 +2,7 @@
 //
 //   3.037 s  worker-2 gets task 32 until 3.342 s: attempt 1 of 3, lease 1-34
 //   3.386 s  worker-2 asks for more time for task 32 under lease 1-34
-//   3.390 s  the broker answers worker-2: refused, stale_lease
+//   3.390 s  the broker replies to worker-2: refused, stale_lease
 //
 // and nothing that does not concern that task. It is told by what clients ask and the broker
 // answers, so it can be told of any core.
@@ -44,7 +44,7 @@ class TaskStory {
   void see_reply(core::Instant at, const core::Now& now, const core::Reply<Protocol>& reply);
   void see_fault(core::Instant at, const sim::Line& line);
   void see_heal(core::Instant at) {
-    lines_.push_back({at, "the faults have stopped: all are whole again", If::to_the_end});
+    lines_.push_back({at, "the faults have stopped, and everything is healed", If::to_the_end});
   }
   void see_finding(core::Instant at, const sim::Finding& finding);
 

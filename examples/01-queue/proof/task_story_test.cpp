@@ -120,7 +120,7 @@ TEST(TaskStory, TellsWhoEnqueuedAndWhoGotTheTask) {
   run.begin();
   EXPECT_EQ(run.lines(),
             (Lines{"1.000 s  producer-3 enqueues task 7 in mail",
-                   "1.000 s  the broker answers producer-3: stored as task 7",
+                   "1.000 s  the broker replies to producer-3: stored as task 7",
                    "2.000 s  worker-1 gets task 7 until 5.000 s: attempt 1 of 5, lease 1-1"}));
 }
 
@@ -140,9 +140,9 @@ TEST(TaskStory, TellsTheEndOfALeaseThatNobodyTells) {
   Told run;
   run.begin();
   run.asked(6s, ann, Nack{"mail", {seven, first}}, Refused{Refusal::stale_lease});
-  EXPECT_EQ(run.later(), (Lines{"5.000 s  worker-1 loses it: lease 1-1 has run out",
-                                "6.000 s  worker-1 gives task 7 back under lease 1-1",
-                                "6.000 s  the broker answers worker-1: refused, stale_lease"}));
+  EXPECT_EQ(run.later(), (Lines{"5.000 s  worker-1 loses the task: lease 1-1 has expired",
+                                "6.000 s  worker-1 nacks task 7 with lease 1-1",
+                                "6.000 s  the broker replies to worker-1: refused, stale_lease"}));
 }
 
 TEST(TaskStory, TellsOfNoEndWhereTheLeaseWasExtendedOrTheTaskIsDone) {
@@ -151,10 +151,10 @@ TEST(TaskStory, TellsOfNoEndWhereTheLeaseWasExtendedOrTheTaskIsDone) {
   run.asked(4s, ann, Extend{"mail", {seven, first}, 3'000}, Done{});
   run.asked(6s, ann, AckMany{"mail", {{seven, first}}}, Acked{{seven}, {}});
   run.story().see_client_crash(at(9s), bob);
-  EXPECT_EQ(run.later(), (Lines{"4.000 s  worker-1 asks for more time for task 7 under lease 1-1",
-                                "4.000 s  the broker answers worker-1: done, until 7.000 s",
-                                "6.000 s  worker-1 says that task 7 is done, under lease 1-1",
-                                "6.000 s  the broker answers worker-1: done"}));
+  EXPECT_EQ(run.later(), (Lines{"4.000 s  worker-1 extends task 7 with lease 1-1",
+                                "4.000 s  the broker replies to worker-1: done, until 7.000 s",
+                                "6.000 s  worker-1 acks task 7 with lease 1-1",
+                                "6.000 s  the broker replies to worker-1: done"}));
 }
 
 TEST(TaskStory, TellsOfNoEndOnceTheBrokerHasTakenAStaleAck) {
@@ -162,8 +162,8 @@ TEST(TaskStory, TellsOfNoEndOnceTheBrokerHasTakenAStaleAck) {
   run.begin();
   run.asked(4s, bob, Ack{"mail", {seven, second}}, Done{});
   run.story().see_client_crash(at(9s), bob);
-  EXPECT_EQ(run.later(), (Lines{"4.000 s  worker-2 says that task 7 is done, under lease 1-2",
-                                "4.000 s  the broker answers worker-2: done"}));
+  EXPECT_EQ(run.later(), (Lines{"4.000 s  worker-2 acks task 7 with lease 1-2",
+                                "4.000 s  the broker replies to worker-2: done"}));
 }
 
 /// The broker may have decided when the question came, and answer when the disk has it.
@@ -173,8 +173,8 @@ TEST(TaskStory, TellsOfNoEndWhileTheBrokerHasAQuestionAboutTheLease) {
   const auto request = run.asks(4'999ms, ann, Ack{"mail", {seven, first}});
   run.reaches(4'999ms, ann, request);
   run.answers(5'001ms, ann, request, Done{});
-  EXPECT_EQ(run.later(), (Lines{"4.999 s  worker-1 says that task 7 is done, under lease 1-1",
-                                "5.001 s  the broker answers worker-1: done"}));
+  EXPECT_EQ(run.later(), (Lines{"4.999 s  worker-1 acks task 7 with lease 1-1",
+                                "5.001 s  the broker replies to worker-1: done"}));
 }
 
 TEST(TaskStory, TellsWhatBefallsWhoWorksOnTheTask) {
@@ -185,11 +185,12 @@ TEST(TaskStory, TellsWhatBefallsWhoWorksOnTheTask) {
   run.story().see_disconnect(at(2'300ms), ann);
   run.story().see_client_crash(at(2'400ms), ann);
   run.story().see_disconnect(at(2'500ms), ann);  // in its next life
-  EXPECT_EQ(run.later(),
-            (Lines{"2.100 s  worker-1 is paused for 0.300 s, with task 7 in hand",
-                   "2.200 s  worker-1 is cut off from the broker for 2.000 s, with task 7 in hand",
-                   "2.300 s  worker-1 loses its connection, with task 7 in hand",
-                   "2.400 s  worker-1 dies, with task 7 in hand"}));
+  EXPECT_EQ(
+      run.later(),
+      (Lines{"2.100 s  worker-1 is paused for 0.300 s while holding task 7",
+             "2.200 s  worker-1 is partitioned from the broker for 2.000 s while holding task 7",
+             "2.300 s  worker-1 loses its connection while holding task 7",
+             "2.400 s  worker-1 dies while holding task 7"}));
 }
 
 TEST(TaskStory, TellsWhatTheClientNeverHeard) {
@@ -206,12 +207,12 @@ TEST(TaskStory, TellsWhatTheClientNeverHeard) {
   const Lines lines = run.lines();
   EXPECT_EQ((Lines{lines.begin() + 3, lines.end()}),
             (Lines{"3.000 s  worker-2 never learns that it has task 7",
-                   "4.000 s  worker-1 says that task 7 is done, under lease 1-1",
-                   "4.100 s  worker-1 gets no answer to what it said at 4.000 s",
-                   "4.200 s  the broker answers worker-1: done",
-                   "4.200 s  worker-1 does not hear it: that connection is gone",
-                   "4.300 s  worker-1 says that task 7 is done, under lease 1-1",
-                   "4.400 s  worker-1 has no connection, and cannot say so"}));
+                   "4.000 s  worker-1 acks task 7 with lease 1-1",
+                   "4.100 s  worker-1 gets no reply to the request that it sent at 4.000 s",
+                   "4.200 s  the broker replies to worker-1: done",
+                   "4.200 s  worker-1 does not receive it: that connection is closed",
+                   "4.300 s  worker-1 acks task 7 with lease 1-1",
+                   "4.400 s  worker-1 has no connection, so nothing is sent"}));
 }
 
 TEST(TaskStory, TellsWhatIsHeardLate) {
@@ -221,10 +222,11 @@ TEST(TaskStory, TellsWhatIsHeardLate) {
   run.reaches(4s, ann, ack);
   run.answers(4s, ann, ack, Done{});
   run.hears(5s, ann, ack, Done{});
-  EXPECT_EQ(run.later(), (Lines{"3.000 s  worker-1 says that task 7 is done, under lease 1-1",
-                                "4.000 s  the broker only now hears what worker-1 said at 3.000 s",
-                                "4.000 s  the broker answers worker-1: done",
-                                "5.000 s  worker-1 hears only now what was answered at 4.000 s"}));
+  EXPECT_EQ(run.later(),
+            (Lines{"3.000 s  worker-1 acks task 7 with lease 1-1",
+                   "4.000 s  the broker receives the request that worker-1 sent at 3.000 s",
+                   "4.000 s  the broker replies to worker-1: done",
+                   "5.000 s  worker-1 receives the reply that was sent at 4.000 s"}));
 }
 
 TEST(TaskStory, TellsWhatTheDiskKnewWhenTheBrokerCameBack) {
@@ -241,10 +243,9 @@ TEST(TaskStory, TellsWhatTheDiskKnewWhenTheBrokerCameBack) {
   run.story().see_input(at(2'200ms), start({TaskDropped{seven}, TaskDropped{eight}}));
   run.story().see_input(at(2'300ms), start({TaskDropped{eight}}));
   run.story().see_finding(at(2'400ms), {"survives-restart", "", seven.value});
-  EXPECT_EQ(run.later(),
-            (Lines{"2.100 s  the broker crashes",
-                   "2.200 s  the broker starts again; its disk tells of task 7",
-                   "2.300 s  the broker starts again; its disk says nothing of task 7"}));
+  EXPECT_EQ(run.later(), (Lines{"2.100 s  the broker crashes",
+                                "2.200 s  the broker restarts; its disk has a record of task 7",
+                                "2.300 s  the broker restarts; its disk has no record of task 7"}));
 }
 
 TEST(TaskStory, EndsWhereTheFirstPromiseAboutTheTaskIsBroken) {
@@ -269,9 +270,9 @@ TEST(TaskStory, TellsOfTheBrokerOnlyBetweenTheFirstLineAndTheLast) {
   run.asked(2'400ms, ann, Ack{"mail", {seven, first}}, Done{});
   EXPECT_EQ(run.later(), (Lines{"2.100 s  the broker is paused for 0.500 s",
                                 "2.200 s  the broker's wall clock is set 3.000 s back",
-                                "2.300 s  the faults have stopped: all are whole again",
-                                "2.400 s  worker-1 says that task 7 is done, under lease 1-1",
-                                "2.400 s  the broker answers worker-1: done"}));
+                                "2.300 s  the faults have stopped, and everything is healed",
+                                "2.400 s  worker-1 acks task 7 with lease 1-1",
+                                "2.400 s  the broker replies to worker-1: done"}));
 }
 
 TEST(TaskStory, TellsOfARepeatedEnqueueAndOfAnIdThatCameAgain) {
@@ -282,14 +283,13 @@ TEST(TaskStory, TellsOfARepeatedEnqueueAndOfAnIdThatCameAgain) {
   run.asked(4s, ann, Told::lease(), Told::leased(first, 1, 7s, "card"));
   EXPECT_EQ(run.lines(),
             (Lines{"1.000 s  producer-3 enqueues task 7 in mail",
-                   "1.000 s  the broker answers producer-3: refused, queue_full",
+                   "1.000 s  the broker replies to producer-3: refused, queue_full",
                    "2.000 s  producer-3 enqueues task 7 in mail again",
-                   "2.000 s  the broker answers producer-3: stored as task 7",
+                   "2.000 s  the broker replies to producer-3: stored as task 7",
                    "3.000 s  producer-3 enqueues task 7 in mail",
-                   "3.000 s  the broker answers producer-3: stored as task 7, as another task was "
-                   "before",
+                   "3.000 s  the broker replies to producer-3: stored as task 7, reusing an ID",
                    "4.000 s  worker-1 gets task 7 until 7.000 s: attempt 1 of 5, lease 1-1",
-                   "4.000 s  those are not the bytes that task 7 was enqueued with"}));
+                   "4.000 s  that is not the payload that task 7 was enqueued with"}));
 }
 
 TEST(TaskStory, TellsOnceOfADeadLetterUntilItIsTriedAgain) {
@@ -310,21 +310,21 @@ TEST(TaskStory, TellsOnceOfADeadLetterUntilItIsTriedAgain) {
       " s  the broker tells worker-2 that task 7 is a dead letter, after 5 of "
       "5 attempts";
   EXPECT_EQ(run.later(),
-            (Lines{"3.000" + dead, "3.200 s  worker-2 wants task 7, a dead letter, tried again",
-                   "3.200 s  the broker answers worker-2: done", "3.300" + dead,
-                   "3.400 s  worker-2 asks about task 7",
-                   "3.400 s  the broker answers worker-2: failed, 5 of 5 attempts used",
-                   "3.500 s  worker-2 throws task 7 away, a dead letter",
-                   "3.500 s  the broker answers worker-2: done"}));
+            (Lines{"3.000" + dead, "3.200 s  worker-2 retries task 7, a dead letter",
+                   "3.200 s  the broker replies to worker-2: done", "3.300" + dead,
+                   "3.400 s  worker-2 looks up task 7",
+                   "3.400 s  the broker replies to worker-2: failed, 5 of 5 attempts used",
+                   "3.500 s  worker-2 drops task 7, a dead letter",
+                   "3.500 s  the broker replies to worker-2: done"}));
 }
 
 TEST(TaskStory, SaysThatTheRunHasNoSuchTask) {
   Told run;
   EXPECT_EQ(run.story().lines().error(),
-            "there is no task 7 in this run: the broker spoke of 0 tasks");
+            "there is no task 7 in this run: the broker reported 0 tasks");
   run.asked(1s, pat, Told::enqueue("parcel"), Enqueued{{eight}});
   EXPECT_EQ(run.story().lines().error(),
-            "there is no task 7 in this run: the broker spoke of 1 tasks, 8 to 8");
+            "there is no task 7 in this run: the broker reported 1 tasks, 8 to 8");
 }
 
 // ---- Whole runs ---------------------------------------------------------------------------------

@@ -58,14 +58,14 @@ Result Store::result_of(const Operation& operation) {
   return Missing{newest.version};
 }
 
-/// What a read has seen on few nodes could be lost, or not be seen by the next read. So it is on
-/// enough of them before it is told to anybody.
+/// A value that is on too few replicas could be lost, or missed by the next read. So it is written
+/// back to enough of them before the read returns it.
 void Store::repair_those_behind(Number number, Operation& operation, Ready& ready) {
   std::vector<core::NodeId> behind;
   for (const auto& [node, version] : operation.seen) {
     if (version < operation.newest.version) behind.push_back(node);
   }
-  for (const core::NodeId node : behind) operation.seen.erase(node);  // until it has it
+  for (const core::NodeId node : behind) operation.seen.erase(node);  // until it acks
   const Repair repair{number, operation.newest};
   for (const core::NodeId node : behind) tell(node, repair, ready);
 }

@@ -20,7 +20,7 @@ namespace store {
 inline std::uint64_t hash_of(const std::string& text) { return core::Digest().add(text).value(); }
 
 // ANCHOR: hash
-/// The rest of a division: node 0, 1, ... of `nodes`, at least one.
+/// Modulo hashing: returns an index below `nodes`, which must be at least 1.
 inline std::size_t by_hash(const std::string& key, std::size_t nodes) {
   return static_cast<std::size_t>(hash_of(key) % nodes);
 }

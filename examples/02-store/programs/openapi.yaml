@@ -335,7 +335,7 @@ components:
         seen may be lost with its leader.
       content: {application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}}
     Unknown:
-      description: No answer came in time. The change may have been made, may still be made, or not.
+      description: The request timed out. The change may or may not have been made, and may still take effect.
       content: {application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}}
     NoRoom:
       description: A disk that this request needs is full. Nothing was changed.

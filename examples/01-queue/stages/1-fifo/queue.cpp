@@ -20,7 +20,7 @@ Result Queue::answer_to(const core::Now& now, const Command& command) {
   return std::visit(core::Overloaded{
                         [&](const Enqueue& enqueue) { return on_enqueue(enqueue); },
                         [&](const Lease& lease) { return on_lease(now, lease); },
-                        [](const Ack&) { return Result(Done{}); },  // it is forgotten already
+                        [](const Ack&) { return Result(Done{}); },  // the task is already gone
                         [](const auto&) { return Result(Refused{Refusal::bad_request}); },
                     },
                     command);

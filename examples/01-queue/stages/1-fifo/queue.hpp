@@ -1,4 +1,4 @@
-// The broker's core, stage 1: a queue in memory. Whoever asks gets the oldest task, and the broker
+// The broker's core, stage 1: a queue in memory. A worker gets the oldest task, and the broker
 // forgets it.
 #pragma once
 
@@ -24,7 +24,7 @@ class Queue {
   Queue(const Config& config, std::uint64_t seed);
 
   void step(const core::Now& now, const Input& input, Ready& ready) noexcept;
-  std::optional<core::Instant> next_timeout() const { return {}; }  // it waits for nothing
+  std::optional<core::Instant> next_timeout() const { return {}; }  // it needs no timer
   std::uint64_t digest() const;
   core::Violation check_invariants(bool) const { return {}; }
 
@@ -38,7 +38,7 @@ class Queue {
   Result on_enqueue(const Enqueue& command);
   Result on_lease(const core::Now& now, const Lease& command);
 
-  std::map<std::string, std::deque<Task>> queues_;  // the oldest task first
+  std::map<std::string, std::deque<Task>> queues_;  // oldest task first
   TaskId next_task_{1};
 };
 

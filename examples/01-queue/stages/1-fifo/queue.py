@@ -1,4 +1,4 @@
-"""The broker's core, stage 1: a queue in memory. Whoever asks gets the oldest task, and the broker
+"""The broker's core, stage 1: a queue in memory. A worker gets the oldest task, and the broker
 forgets it.
 
 queue_support.py sets the clocks (self.mono and self.wall) and calls step() for each event.
@@ -13,13 +13,13 @@ from queue_support import MS, Core, Json, serve
 @dataclass
 class Task:
     id: int
-    payload: str  # base64, as it came
+    payload: str  # base64, as received
 
 
 class Queue(Core):
     def __init__(self, config: Json, seed: int) -> None:
         super().__init__(config, seed)
-        self.queues: dict[str, deque[Task]] = {}  # the oldest task first
+        self.queues: dict[str, deque[Task]] = {}  # oldest task first
         self.last_task = 0
 
     def step(self, event: Json) -> None:
@@ -33,7 +33,7 @@ class Queue(Core):
             case "lease":
                 return self.on_lease(command)
             case "ack":
-                return {"type": "done"}  # it is forgotten already
+                return {"type": "done"}  # the task is already gone
             case _:
                 return {"type": "refused", "reason": "bad_request"}
 

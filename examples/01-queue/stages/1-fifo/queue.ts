@@ -1,4 +1,4 @@
-// The broker's core, stage 1: a queue in memory. Whoever asks gets the oldest task, and the broker
+// The broker's core, stage 1: a queue in memory. A worker gets the oldest task, and the broker
 // forgets it.
 //
 // queue_support.ts sets the clocks (this.mono and this.wall) and calls step() for each event.
@@ -6,11 +6,11 @@ import { type Command, Core, type Event, type Json, MS, refused, serve } from ".
 
 type Task = {
   id: number;
-  payload: string; // base64, as it came
+  payload: string; // base64, as received
 };
 
 class Queue extends Core {
-  private queues = new Map<string, Task[]>(); // the oldest task first
+  private queues = new Map<string, Task[]>(); // oldest task first
   private lastTask = 0;
 
   step(event: Event): void {
@@ -24,7 +24,7 @@ class Queue extends Core {
       case "lease":
         return this.onLease(command);
       case "ack":
-        return { type: "done" }; // it is forgotten already
+        return { type: "done" }; // the task is already gone
       default:
         return refused("bad_request");
     }

@@ -23,7 +23,7 @@ class Queue {
   Queue(const Config& config, std::uint64_t seed);
 
   void step(const core::Now& now, const Input& input, Ready& ready) noexcept;
-  std::optional<core::Instant> next_timeout() const { return {}; }  // it waits for nothing
+  std::optional<core::Instant> next_timeout() const { return {}; }  // it needs no timer
   std::uint64_t digest() const;
   core::Violation check_invariants(bool) const { return {}; }
 
@@ -31,8 +31,8 @@ class Queue {
   struct Task {
     std::string queue;
     core::Bytes payload;
-    core::Instant held_until;    // by the clock of `now`; before that nobody else gets it
-    std::uint32_t attempts = 0;  // how often it was handed out
+    core::Instant held_until;    // monotonic; no other worker gets the task until then
+    std::uint32_t attempts = 0;  // number of deliveries so far
   };
 
   Result answer_to(const core::Now& now, const Command& command);

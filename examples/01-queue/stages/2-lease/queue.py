@@ -12,9 +12,9 @@ from queue_support import MS, Core, Json, serve
 @dataclass
 class Task:
     queue: str
-    payload: str  # base64, as it came
+    payload: str  # base64, as received
     held_until: int = 0  # by `mono`; before that nobody else gets it
-    attempts: int = 0  # how often it was handed out
+    attempts: int = 0  # number of deliveries so far
 
 
 class Queue(Core):

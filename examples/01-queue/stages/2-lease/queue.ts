@@ -6,9 +6,9 @@ import { type Command, Core, type Event, type Json, MS, refused, serve } from ".
 
 type Task = {
   queue: string;
-  payload: string; // base64, as it came
+  payload: string; // base64, as received
   heldUntil: number; // by `mono`; before that nobody else gets it
-  attempts: number; // how often it was handed out
+  attempts: number; // number of deliveries so far
 };
 
 class Queue extends Core {

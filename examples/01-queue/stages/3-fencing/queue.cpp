@@ -94,7 +94,7 @@ Result Queue::on_extend(const core::Now& now, const Extend& command) {
 
 // ---- Leases -------------------------------------------------------------------------------------
 
-/// Whoever had the task before has another token.
+/// An earlier holder of the task has a different token.
 bool Queue::is_held(const Holding& held) const {
   const auto found = tasks_.find(held.task);
   return found != tasks_.end() && found->second.state == TaskState::processing &&
@@ -107,7 +107,7 @@ void Queue::end_leases(const core::Now& now) {
   }
 }
 
-/// An attempt has failed. There is another after a pause, or the task becomes a dead letter.
+/// After a failed attempt, retries the task after a backoff or makes it a dead letter.
 void Queue::give_back(const core::Now& now, Task& task) {
   if (task.attempts == task.max_attempts) {
     task.state = TaskState::failed;

@@ -25,7 +25,7 @@ class Queue {
   Queue(const Config& config, std::uint64_t seed);
 
   void step(const core::Now& now, const Input& input, Ready& ready) noexcept;
-  std::optional<core::Instant> next_timeout() const { return {}; }  // it waits for nothing
+  std::optional<core::Instant> next_timeout() const { return {}; }  // it needs no timer
   std::uint64_t digest() const;
   core::Violation check_invariants(bool) const { return {}; }
 
@@ -34,7 +34,7 @@ class Queue {
     std::string queue;
     core::Bytes payload;
     std::uint32_t max_attempts = 0;
-    std::uint32_t attempts = 0;  // how often it was handed out
+    std::uint32_t attempts = 0;  // number of deliveries so far
     TaskState state = TaskState::pending;
     LeaseToken token;     // of its last lease
     core::Instant until;  // pending: nobody gets it before; processing: the lease ends

@@ -12,10 +12,10 @@ from queue_support import MS, Core, Json, serve
 @dataclass
 class Task:
     queue: str
-    payload: str  # base64, as it came
+    payload: str  # base64, as received
     enqueued_at: int
     max_attempts: int
-    attempts: int = 0  # how often it was handed out
+    attempts: int = 0  # number of deliveries so far
     state: str = "pending"  # then "processing"; in the end "failed": a dead letter
     lease: Json = field(default_factory=dict)  # the token of its last lease
     until: int = 0  # pending: nobody gets it before; processing: the lease ends
@@ -78,7 +78,7 @@ class Queue(Core):
         return {"type": "leased", "tasks": leased}
 
     def on_held(self, command: Json, id: int) -> Json:
-        """Whoever had the task before has another token."""
+        """An earlier holder of the task has a different token."""
         task = self.tasks.get(id)
         if task is None or task.state != "processing" or task.lease != command["held"]["lease"]:
             return {"type": "refused", "reason": "stale_lease"}
@@ -96,7 +96,7 @@ class Queue(Core):
                 self.give_back(task, "expired")
 
     def give_back(self, task: Task, reason: str) -> None:
-        """An attempt has failed. There is another after a pause, or the task becomes a dead
+        """After a failed attempt, retries the task after a backoff or makes it a dead
         letter."""
         if task.attempts == task.max_attempts:
             task.state = "failed"

@@ -7,10 +7,10 @@ import { type Command, Core, type Event, type Json, MS, refused, serve } from ".
 
 type Task = {
   queue: string;
-  payload: string; // base64, as it came
+  payload: string; // base64, as received
   enqueued_at: string;
   max_attempts: number;
-  attempts: number; // how often it was handed out
+  attempts: number; // number of deliveries so far
   state: "pending" | "processing" | "failed"; // failed: a dead letter
   lease?: Json; // the token of its last lease
   until: number; // pending: nobody gets it before; processing: the lease ends
@@ -74,7 +74,7 @@ class Queue extends Core {
     return { type: "leased", tasks: leased };
   }
 
-  // Whoever had the task before has another token.
+  // An earlier holder of the task has a different token.
   private onHeld({ type, held, visibility_ms }: Command): Json {
     const task = this.tasks.get(Number(held.task));
     const isHeld = task?.state === "processing" && isDeepStrictEqual(task.lease, held.lease);
@@ -92,7 +92,7 @@ class Queue extends Core {
     }
   }
 
-  // An attempt has failed. There is another after a pause, or the task becomes a dead letter.
+  // After a failed attempt, retries the task after a backoff or makes it a dead letter.
   private giveBack(task: Task, reason: string): void {
     if (task.attempts === task.max_attempts) {
       task.state = "failed";

@@ -57,9 +57,9 @@ void Queue::on_closed(core::SessionId session) {
                 [&](const HeldReply& held) { return held.reply.session == session; });
 }
 
-/// One write holds all that the step changed, so that a crash keeps all of it or nothing. The
-/// answers wait for it; even a refusal does, for what it says may rest on a change that is still
-/// being written.
+/// One write holds all of a step's changes, so a crash keeps all of them or none. The replies
+/// wait for that write. Even a rejection waits, because it may depend on a change that is not
+/// durable yet.
 void Queue::finish(Decisions& out, Ready& ready) {
   if (!out.records.empty()) {
     ++last_write_.value;
@@ -144,7 +144,7 @@ Result Queue::on_extend(const core::Now& now, const Extend& command, Decisions& 
 
 // ---- Leases -------------------------------------------------------------------------------------
 
-/// Whoever had the task before has another token.
+/// An earlier holder of the task has a different token.
 bool Queue::is_held(const Holding& held) const {
   const auto found = tasks_.find(held.task);
   return found != tasks_.end() && found->second.state == TaskState::processing &&
@@ -158,7 +158,7 @@ void Queue::end_leases(const core::Now& now, Decisions& out) {
   }
 }
 
-/// An attempt has failed. There is another after a pause, or the task becomes a dead letter.
+/// After a failed attempt, retries the task after a backoff or makes it a dead letter.
 void Queue::give_back(const core::Now& now, TaskId id, ReturnReason reason, Decisions& out) {
   const Task& task = tasks_.at(id);
   if (task.attempts < task.max_attempts) {

@@ -7,10 +7,10 @@ import { Core, MS, refused, serve } from "./queue_support.ts";
 
 type Task = {
   queue: string;
-  payload: string; // base64, as it came
+  payload: string; // base64, as received
   enqueued_at: string;
   max_attempts: number;
-  attempts: number; // how often it was handed out
+  attempts: number; // number of deliveries so far
   state: "pending" | "processing" | "failed"; // failed: a dead letter
   lease?: Json; // the token of its last lease
   until: number; // pending: nobody gets it before; processing: the lease ends
@@ -100,7 +100,7 @@ class Queue extends Core {
     return { type: "leased", tasks: leased };
   }
 
-  // Whoever had the task before has another token.
+  // An earlier holder of the task has a different token.
   private onHeld({ type, held, visibility_ms }: Command): Json {
     const task = this.tasks.get(Number(held.task));
     const isHeld = task?.state === "processing" && isDeepStrictEqual(task.lease, held.lease);
@@ -119,7 +119,7 @@ class Queue extends Core {
     }
   }
 
-  // An attempt has failed. There is another after a pause, or the task becomes a dead letter.
+  // After a failed attempt, retries the task after a backoff or makes it a dead letter.
   private giveBack(id: string, task: Task, reason: string): void {
     const fields = { task: id, at: String(this.wall), reason };
     if (task.attempts === task.max_attempts) this.change({ type: "task_failed", ...fields });

@@ -44,7 +44,7 @@ void Store::get(const Request& request, const Get& get, Ready& ready) {
 // ANCHOR_END: commands
 
 // ANCHOR: disk
-/// Writes it down. Nobody is told yet: the power could fail before it is on the disk.
+/// Starts the disk write. The reply has to wait, because the entry is not durable yet.
 void Store::save(const Request& request, Entry entry, Ready& ready) {
   entry.version = {1, ++last_number_};
   ++last_write_.value;
@@ -52,7 +52,7 @@ void Store::save(const Request& request, Entry entry, Ready& ready) {
   saving_.push_back({last_write_, std::move(entry), request.session, request.request});
 }
 
-/// Now it is there.
+/// The writes up to `persisted.seq` are durable, so apply and acknowledge them.
 void Store::on_persisted(const core::Persisted& persisted, Ready& ready) {
   while (!saving_.empty() && saving_.front().write <= persisted.seq) {
     const Saving saved = std::move(saving_.front());

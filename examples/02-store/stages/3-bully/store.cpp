@@ -80,8 +80,8 @@ void Store::get(const Request& request, const Get& get, Ready& ready) {
 }
 
 // ANCHOR: election
-/// The highest id of those that are heard. No vote, no message: everybody comes to the same result,
-/// as long as everybody hears the same nodes.
+/// The highest ID among the live nodes. This takes no vote, because all nodes reach the same
+/// result as long as they agree on which nodes are alive.
 core::NodeId Store::leader() const {
   core::NodeId highest = config_.self;
   for (const core::Peer& member : config_.members) {

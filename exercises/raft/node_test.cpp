@@ -10,6 +10,16 @@
 namespace raft {
 namespace {
 
+// ---- Before all others, because this mistake of step 5 also fails tests of steps 1 to 4 ---------
+
+using EmptyDiskStep5 = Script;
+
+TEST_F(EmptyDiskStep5, StartsWithAnEmptyLog) {
+  REQUIRE(next_election().last_log_index == 0,
+          "The disk is empty, but the node's RequestVote has a last_log_index above 0.\n"
+          "saved.log includes the placeholder at index 0, so it must replace your whole log.");
+}
+
 // ---- Step 1: timeouts and RequestVote -----------------------------------------------------------
 
 using Step1 = Script;

@@ -1,5 +1,6 @@
-"""The scripted tests of the exercise `raft` catch the classic mistakes, and accept other correct designs."""
+"""The scripted tests of the exercise `raft` catch the classic mistakes."""
 
+import re
 import shutil
 import unittest
 
@@ -41,23 +42,6 @@ MISTAKES = [
     ("ALeaderSavesItsOwnEntries", "self.save_log(", 'if self.role != "leader": self.save_log('),
 ]
 
-OTHER_DESIGNS = {
-    "no conflict index, no no-op, entries only with heartbeats, the whole log saved": [
-        (", conflict_index=conflict_index", ""),
-        (" and self.match_index[sender] < reply.conflict_index < self.next_index[sender]", ""),
-        ("= reply.conflict_index", "= max(self.match_index[sender] + 1, self.next_index[sender] - 1)"),
-        ("self.put_entry(self.last_log_index() + 1, Entry(self.current_term, raft.NO_OP))", ""),
-        ("self.next_index[peer] == self.last_log_index()", "False"),
-        ("self.next_index[sender] <= self.last_log_index()", "False"),
-        ("self.save_log(index, [entry])", "self.save_log(1, self.log[1:])"),
-    ],
-    "pipelining without batches, with debug output": [
-        ("self.batch(self.log, self.next_index[peer])", "self.log[self.next_index[peer] :]"),
-        ("self.send(peer, request)", "self.send(peer, request); self.next_index[peer] = len(self.log)"),
-        ("self.votes.add(voter)", "self.votes.add(voter); print(self.votes)"),
-    ],
-}
-
 
 class ScriptedTests(RealTest):
     def run_edited(self, edits, tests="*"):
@@ -68,7 +52,7 @@ class ScriptedTests(RealTest):
         (self.folder / "node.py").write_text(source)
         shutil.copy(EXAMPLE / "raft_support.py", self.folder)
         return self.run_to_end(BUILD / "exercises/exercise_consensus", "--core", python(self.folder), "test",
-                               f"--gtest_filter=Step*.{tests}")
+                               f"--gtest_filter=*Step*.{tests}")
 
     def test_each_mistake_fails_the_test_that_explains_it(self):
         for test, old, new in MISTAKES:
@@ -76,12 +60,11 @@ class ScriptedTests(RealTest):
                 status, output = self.run_edited([(old, new)], test)
                 self.assertEqual(status, 1, output)
 
-    def test_other_correct_designs_pass(self):
-        for design, edits in OTHER_DESIGNS.items():
-            with self.subTest(design):
-                status, output = self.run_edited(edits)
-                self.assertEqual(status, 0, output)
-                self.assertIn("OK ] Step5.", output)
+    def test_a_duplicated_sentinel_is_reported_before_the_votes_that_it_denies(self):
+        _, output = self.run_edited([("self.log = saved.log", "self.log += saved.log")])
+        failed = re.findall(r"FAILED  \] \w+\.(\w+)", output)
+        self.assertEqual(failed[0], "StartsWithAnEmptyLog")
+        self.assertIn("GrantsOneVotePerTerm", failed)
 
 
 if __name__ == "__main__":

@@ -21,6 +21,23 @@ TEST(LeaderDies, TheNextOneTakesOver) {
   EXPECT_FALSE(is_written(bench.ask(put("alps", "lake.jpg"), 1)));
 }
 
+TEST(LeaderDies, ANodeThatHearsNobodyLeads) {
+  Bench bench(3);
+  bench.pass(1s);
+  bench.kill(1);
+  bench.kill(3);
+  bench.pass(1s);
+  EXPECT_TRUE(is_written(bench.ask(put("alps", "lake.jpg", Level::one), 2)))
+      << "Nodes 1 and 3 are dead, but node 2 does not lead. A node receives no messages from "
+         "itself, yet it always counts as live.";
+  bench.kill(2);
+  bench.start(2);
+  bench.pass(1s);
+  EXPECT_TRUE(is_written(bench.ask(put("alps", "peak.jpg", Level::one), 2)))
+      << "Node 2 restarted while nodes 1 and 3 were dead, but it does not lead. A node that has "
+         "never sent anything is not live.";
+}
+
 TEST(LeaderDies, TheHighestIsBackAndLeadsAgain) {
   Bench bench(3);
   bench.pass(1s);

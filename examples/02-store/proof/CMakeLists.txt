@@ -2,11 +2,17 @@
 lab_library(store_proof
   SOURCES work.cpp answers.cpp disks.cpp rule.cpp rules.cpp rules_peers.cpp promises.cpp narrator.cpp
   LINKS store_client sim check)
-lab_program(store_sim SOURCES store_sim_main.cpp LINKS store_core store_proof)
 
 # Any core of the store, judged by its promises alone: built once for all of them.
 lab_library(store_scripts SOURCES scripted_cluster.cpp scripts.cpp LINKS store_any store_proof)
 lab_library(store_any_sim SOURCES simulator.cpp LINKS store_scripts)
+
+# The shipped core, which must also behave as its README says.
+lab_library(store_scenarios
+  SOURCES rebootstrap.cpp scenario.cpp scenarios_operators.cpp scenarios_failover.cpp
+          scenarios_requests.cpp scenarios_storage.cpp scenarios_client.cpp
+  LINKS store_scripts)
+lab_program(store_sim SOURCES store_sim_main.cpp LINKS store_core store_scenarios)
 
 if(LAB_SIM_ONLY)
   return()

@@ -22,29 +22,44 @@ void Disks::take(Disk& disk, const Record& record) {
     disk.epoch = std::max(disk.epoch, vote->epoch);
   }
   const Entry* entry = std::get_if<Entry>(&record);
-  if (entry == nullptr || disk.is_lost) return;
+  if (entry == nullptr) return;
   disk.epoch = std::max(disk.epoch, entry->version.epoch);
   Entry& newest = disk.entries.try_emplace(entry->key, *entry).first->second;
   if (entry->version > newest.version) newest = *entry;
 }
 
-/// An emptied disk counts with what it had, because its earlier acknowledgements were valid.
+bool Disks::is_restored(core::NodeId node, const core::Recovered<Protocol>& recovered) const {
+  const auto disk = disks_.find(node);
+  return has_operator_ && disk != disks_.end() && recovered.last_control < disk->second.last_write;
+}
+
+/// A lost disk counts with what it had, because its earlier acknowledgements were valid.
 std::optional<std::string> Disks::start(core::NodeId node,
                                         const core::Recovered<Protocol>& recovered) {
-  const bool is_empty = recovered.last_control.value == 0;
+  const bool is_replaced = recovered.last_control.value == 0 || is_restored(node, recovered);
   Disk& disk = disks_[node];
   const Disk before = std::exchange(disk, {});
-  disk.is_lost = before.is_lost || (is_empty && founded() > 0);
-  if (disk.is_lost) disk.entries = before.entries;
+  disk.is_lost = before.is_lost || (is_replaced && founded() > 0);
+  if (disk.is_lost) disk.before_loss = before.is_lost ? before.before_loss : before.entries;
+  disk.last_write = recovered.last_control;
+  disk.has_just_started = true;
   for (const Record& record : records_in(recovered)) take(disk, record);
-  if (is_empty || disk.is_lost) return {};
+  if (is_replaced || disk.is_lost) return {};
   if (const Entry* lost = newer_in(before, node)) return label(lost->key, lost->version);
   if (before.epoch > disk.epoch) return epoch_label(before.epoch);
   return {};
 }
 
-void Disks::write(core::NodeId node, const core::Write<Protocol>& write) {
-  if (write.lane == core::Lane::control) disks_[node].writing.push_back(write);
+/// A node with --new-cluster does not announce the cluster that is recorded on its disk.
+bool Disks::on_output(core::NodeId node, const core::Ready<Protocol>& ready) {
+  Disk& disk = disks_[node];
+  for (const core::Write<Protocol>& write : ready.writes) {
+    if (write.lane == core::Lane::control) disk.writing.push_back(write);
+  }
+  const bool is_first_output = std::exchange(disk.has_just_started, false);
+  if (!has_operator_ || !is_first_output || !disk.is_founded || ready.cluster) return false;
+  for (auto& [id, each] : disks_) each.is_founded = each.is_lost = false;
+  return true;
 }
 
 std::vector<Record> Disks::persisted(core::NodeId node, const core::Persisted& persisted) {
@@ -56,6 +71,7 @@ std::vector<Record> Disks::persisted(core::NodeId node, const core::Persisted& p
       take(disk, record);
       durable.push_back(std::move(record));
     }
+    disk.last_write = disk.writing.front().seq;
     disk.writing.pop_front();
   }
   return durable;
@@ -75,8 +91,13 @@ const Entry* Disks::newer_in(const Disk& disk, core::NodeId node) const {
 }
 
 std::uint64_t Disks::count(const std::string& key, const Version& version) const {
-  return static_cast<std::uint64_t>(std::ranges::count_if(
-      disks_, [&](const auto& disk) { return entry(disk.first, key).version >= version; }));
+  std::uint64_t disks = 0;
+  for (const auto& [node, disk] : disks_) {
+    const Entries& entries = disk.is_lost ? disk.before_loss : disk.entries;
+    const auto found = entries.find(key);
+    if (found != entries.end() && found->second.version >= version) ++disks;
+  }
+  return disks;
 }
 
 std::uint64_t Disks::founded() const {
@@ -89,7 +110,7 @@ std::optional<std::string> Disks::difference(std::span<const core::NodeId> nodes
   for (std::size_t i = 0; i < nodes.size(); ++i) {
     const core::NodeId next = nodes[(i + 1) % nodes.size()];
     const Entry* newer = newer_in(disks_.at(nodes[i]), next);
-    if (newer == nullptr) continue;
+    if (newer == nullptr || is_lost(nodes[i]) || is_lost(next)) continue;
     return label(nodes[i]) + " has " + label(newer->key, newer->version) + ", but " + label(next) +
            " has " + to_text(entry(next, newer->key).version);
   }
@@ -99,7 +120,8 @@ std::optional<std::string> Disks::difference(std::span<const core::NodeId> nodes
 void Disks::add_to(core::Digest& digest) const {
   for (const auto& [node, disk] : disks_) {
     digest.add(node).add(std::uint64_t{disk.is_founded}).add(std::uint64_t{disk.is_lost});
-    digest.add(disk.epoch);
+    digest.add(disk.epoch).add(disk.last_write);
+    for (const auto& [key, entry] : disk.before_loss) digest.add(fingerprint_of(entry));
     for (const auto& [key, entry] : disk.entries) digest.add(fingerprint_of(entry));
     for (const core::Write<Protocol>& write : disk.writing) digest.add(write.seq);
   }

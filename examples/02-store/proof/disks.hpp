@@ -20,9 +20,16 @@ std::vector<Record> records_in(const core::Recovered<Protocol>& recovered);
 
 class Disks {
  public:
+  /// `has_operator`: somebody may restore a backup, or start nodes with --new-cluster. Otherwise
+  /// the same symptoms are bugs.
+  explicit Disks(bool has_operator) : has_operator_(has_operator) {}
+
+  /// Whether a node that is about to start has an older log than before.
+  bool is_restored(core::NodeId node, const core::Recovered<Protocol>& recovered) const;
   /// Says what the node had persisted and has not recovered, unless its disk was replaced.
   std::optional<std::string> start(core::NodeId node, const core::Recovered<Protocol>& recovered);
-  void write(core::NodeId node, const core::Write<Protocol>& write);
+  /// Returns whether the node has just started with --new-cluster, which readmits all lost disks.
+  bool on_output(core::NodeId node, const core::Ready<Protocol>& ready);
   /// Returns the records that have become durable.
   std::vector<Record> persisted(core::NodeId node, const core::Persisted& persisted);
 
@@ -30,7 +37,8 @@ class Disks {
   Entry entry(core::NodeId node, const std::string& key) const;
   /// The highest in any of the node's records.
   Epoch epoch(core::NodeId node) const { return disks_.at(node).epoch; }
-  /// Whether the node's disk was emptied after the cluster formed, which ends its membership.
+  /// Whether the node's disk was emptied or restored after the cluster formed, which ends its
+  /// membership.
   bool is_lost(core::NodeId node) const { return disks_.at(node).is_lost; }
 
   /// On how many disks the key has this version, or a newer one.
@@ -45,11 +53,16 @@ class Disks {
   void add_to(core::Digest& digest) const;
 
  private:
+  using Entries = std::map<std::string, Entry>;
+
   struct Disk {
-    std::map<std::string, Entry> entries;
+    Entries entries;
+    Entries before_loss;  // these count instead while it is lost
+    core::WriteSeq last_write;
     Epoch epoch = 0;
     bool is_founded = false;
-    bool is_lost = false;  // then what it is given does not count
+    bool is_lost = false;
+    bool has_just_started = false;
     std::deque<core::Write<Protocol>> writing;
   };
 
@@ -57,6 +70,7 @@ class Disks {
   /// An entry of `disk` that is newer than the node's. May be null.
   const Entry* newer_in(const Disk& disk, core::NodeId node) const;
 
+  bool has_operator_;
   std::map<core::NodeId, Disk> disks_;
 };
 

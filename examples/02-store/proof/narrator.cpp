@@ -58,6 +58,7 @@ void Narrator::on_input(core::Instant at, core::NodeId node, const core::Input<P
 }
 
 void Narrator::on_durable(core::NodeId node, const Record& record) {
+  if (std::holds_alternative<Founding>(record)) add(node, "recorded the cluster's disks");
   const Entry* entry = std::get_if<Entry>(&record);
   if (entry != nullptr) add(node, "stored " + entry_label(*entry), entry->key);
 }
@@ -81,8 +82,8 @@ void Narrator::on_receive(core::NodeId node, core::NodeId from, const Message& m
 
 void Narrator::on_output(core::Instant at, core::NodeId node, const core::Ready<Protocol>& ready) {
   now_ = at;
+  if (disks_.on_output(node, ready)) add(node, "dropped its cluster ID, as --new-cluster does");
   for (const auto& write : ready.writes) {
-    disks_.write(node, write);
     if (write.kind == core::WriteKind::commit) add(node, "replaced its log with a snapshot");
   }
   for (const auto& sent : ready.messages) on_send(node, sent.to, sent.message);
@@ -115,7 +116,11 @@ void Narrator::on_send(core::NodeId node, core::NodeId to, const Message& messag
 }
 
 void Narrator::on_heartbeat(core::NodeId node, const Heartbeat& heartbeat) {
-  const Belief before = std::exchange(beliefs_[node], {heartbeat.epoch, heartbeat.leader});
+  const Belief before =
+      std::exchange(beliefs_[node], {heartbeat.epoch, heartbeat.leader, heartbeat.disk_fault});
+  if (heartbeat.disk_fault != before.disk_fault) {
+    add(node, "reported its disk as " + label(heartbeat.disk_fault));
+  }
   const bool led = before.leader == node;
   if (heartbeat.leader == node && (!led || before.epoch != heartbeat.epoch)) {
     add(node, "began to lead in " + epoch_label(heartbeat.epoch));

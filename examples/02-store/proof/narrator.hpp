@@ -3,6 +3,7 @@
 #pragma once
 
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <tuple>
@@ -36,6 +37,7 @@ class Narrator {
   struct Belief {
     Epoch epoch = 0;
     core::NodeId leader;
+    std::optional<DiskFault> disk_fault;
   };
 
   /// The node that sent a Replicate, Repair or Ask, and its number.
@@ -53,7 +55,7 @@ class Narrator {
 
   core::Instant now_;
   std::vector<Event> events_;
-  Disks disks_;
+  Disks disks_{true};
   std::map<core::NodeId, Belief> beliefs_;
   std::map<std::pair<core::SessionId, core::RequestId>, Query> requests_;
   std::map<Operation, std::string> keys_;

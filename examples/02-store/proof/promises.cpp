@@ -20,7 +20,8 @@ std::string unserved_client(sim::ClientId client) {
          " still had no successful reply";
 }
 
-Promises::Promises(const Options& options) : nodes_(options.nodes), rules_(options.nodes) {}
+Promises::Promises(const Options& options)
+    : nodes_(options.nodes), rules_(options.nodes, options.new_cluster != 0) {}
 
 // ---- What clients see ---------------------------------------------------------------------------
 
@@ -92,10 +93,13 @@ void Promises::at_end() {
 }
 
 std::vector<sim::Tally> Promises::tallies() const {
-  return {{"epoch-led", rules_.epochs_led()},
-          {"copy-repaired", repaired_},
-          {"write-forwarded", forwarded_},
-          {"snapshot-saved", snapshots_}};
+  std::vector<sim::Tally> tallies = {{"epoch-led", rules_.epochs_led()},
+                                     {"copy-repaired", repaired_},
+                                     {"write-forwarded", forwarded_},
+                                     {"snapshot-saved", snapshots_}};
+  // Other cores have no --new-cluster, so its absence is no gap in coverage.
+  if (rules_.rebootstraps() > 0) tallies.push_back({"rebootstrap", rules_.rebootstraps()});
+  return tallies;
 }
 
 void Promises::add_to(core::Digest& digest) const {

@@ -69,6 +69,7 @@ class Promises final : public sim::Promises<Protocol, ClientProtocol, Guarantee,
   bool needs_all() const override { return know_disks_ && rules_.disks().founded() <= nodes_ / 2; }
   void on_overdue() override;
   void at_end() override;
+  void forget_history() { rules_.forget_history(); }
 
   std::optional<std::string> unserved() const override;
   std::vector<sim::Tally> tallies() const override;

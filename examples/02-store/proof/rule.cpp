@@ -36,6 +36,10 @@ constexpr auto texts = std::to_array<sim::RuleText>({
     {"Persist Before Acknowledging",
      "A node tells another that it has a version only once that version is on its disk.",
      replication, "Synchronous or asynchronous?"},
+    {"Write-Ahead Logging",
+     "A put or a delete is written to disk before it is acknowledged. The next restart undoes a "
+     "change that is only in memory.",
+     basics, "A map that survives"},
     {"Write Quorum",
      "A write is acknowledged only once it is on as many disks as its level requires. Each node "
      "counts once.",
@@ -45,6 +49,9 @@ constexpr auto texts = std::to_array<sim::RuleText>({
      quorums, "New, and then old again"},
     {"Durability", "Every entry and epoch that a node has persisted survives its restart.", basics,
      "A map that survives"},
+    {"Synchronized Bootstrap",
+     "Nodes form a new cluster only once every disk has every entry that any of them had.",
+     "examples/02-store/README.md", "When a disk is lost"},
     {"Majority Vote",
      "A node leads an epoch only after a majority, including itself, has voted in that epoch.",
      election, "A leader needs votes"},
@@ -81,6 +88,12 @@ std::string label(core::NodeId node) { return "node " + std::to_string(node.valu
 std::string label(Level level) {
   if (level == Level::one) return "one";
   return level == Level::all ? "all" : "quorum";
+}
+
+std::string label(std::optional<DiskFault> fault) {
+  if (!fault) return "healthy";
+  if (fault == DiskFault::rolled_back) return "rolled back";
+  return fault == DiskFault::full ? "full" : "stalled";
 }
 
 std::string label(const std::string& key, const Version& version) {

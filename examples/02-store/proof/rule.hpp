@@ -24,9 +24,11 @@ enum class Rule : std::uint8_t {
   highest_version_wins,
   // on-enough-disks
   persist_before_acknowledging,
+  write_ahead_logging,
   write_quorum,
   read_repair,
   durability,
+  synchronized_bootstrap,
   // linearizable
   majority_vote,
   persist_before_voting,
@@ -46,6 +48,7 @@ std::string violation_of(Rule rule, const std::string& sentence);
 
 std::string label(core::NodeId node);                               // "node 1"
 std::string label(Level level);                                     // "quorum"
+std::string label(std::optional<DiskFault> fault);                  // "stalled"
 std::string label(const std::string& key, const Version& version);  // "alps 3.1"
 std::string epoch_label(Epoch epoch);                               // "epoch 3"
 /// The start of the value in quotes, or "a tombstone".

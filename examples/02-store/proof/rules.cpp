@@ -30,19 +30,59 @@ void Rules::on_input(core::NodeId node, const core::Input<Protocol>& input) {
 }
 
 void Rules::on_output(core::NodeId node, const core::Ready<Protocol>& ready) {
-  for (const core::Write<Protocol>& write : ready.writes) disks_.write(node, write);
+  if (disks_.on_output(node, ready)) is_rebootstrapping_ = true;
+  for (const core::Write<Protocol>& write : ready.writes) {
+    if (write.lane != core::Lane::control) continue;
+    for (const Record& record : write.records) on_write(node, record);
+  }
   for (const core::Send<Protocol>& sent : ready.messages) on_send(node, sent.to, sent.message);
   for (const core::Reply<Protocol>& reply : ready.replies) on_reply(node, reply);
+}
+
+void Rules::forget_history() {
+  values_.clear();
+  acknowledged_.clear();
+  leaders_.clear();
+  votes_.clear();
+  for (auto& [id, writes] : writes_) writes.versions = 0;
 }
 
 // ---- Values -------------------------------------------------------------------------------------
 
 void Rules::on_start(core::NodeId node, const core::Recovered<Protocol>& recovered) {
+  if (disks_.is_restored(node, recovered)) {
+    voted_.erase(node);
+    clusters_.clear();
+    // It repeats its incarnations, and therefore the numbers of its messages.
+    std::erase_if(exchanges_, [&](const auto& one) { return std::get<1>(one.first) == node; });
+  }
   if (const auto lost = disks_.start(node, recovered)) {
     report(Rule::durability, label(node) + " restarted without " + *lost + ", which it had stored");
   }
   if (recovered.last_control.value == 0) voted_.erase(node);  // a new disk
   on_durable(node, records_in(recovered));
+}
+
+void Rules::on_write(core::NodeId node, const Record& record) {
+  if (const auto* entry = std::get_if<Entry>(&record)) {
+    writes_of(entry->key, entry->value).is_logged = true;
+  } else if (const auto* founding = std::get_if<Founding>(&record)) {
+    check_bootstrap(node, *founding);
+  }
+}
+
+/// Only the first node to record a cluster is checked, because it may accept writes at once.
+void Rules::check_bootstrap(core::NodeId node, const Founding& founding) {
+  if (!clusters_.insert(number_of(founding)).second || !is_rebootstrapping_) return;
+  is_rebootstrapping_ = false;
+  ++rebootstraps_;
+  nodes_ = founding.disks.size();
+  std::vector<core::NodeId> members;
+  for (std::uint32_t id = 1; id <= nodes_; ++id) members.push_back({id});
+  if (const auto difference = disks_.difference(members)) {
+    report(Rule::synchronized_bootstrap,
+           label(node) + " formed a new cluster while " + *difference);
+  }
 }
 
 void Rules::on_durable(core::NodeId node, const std::vector<Record>& records) {
@@ -99,6 +139,12 @@ void Rules::on_reply(core::NodeId node, const core::Reply<Protocol>& reply) {
            label(node) + " sent the wrong kind of result to a request for " + query.key);
     return;
   }
+  if (query.writes && !writes_of(query.key, query.value).is_logged) {
+    report(Rule::write_ahead_logging,
+           label(node) + " acknowledged the " + (query.value ? "put" : "delete") + " of " +
+               query.key + " but never wrote it to disk, so a restart " +
+               (query.value ? "loses it" : "brings the deleted value back"));
+  }
   const Found* found = std::get_if<Found>(&reply.result);
   check_entry(node, {query.key, *version, found != nullptr ? found->value : query.value});
   check_disks(node, query, *version);
@@ -143,7 +189,11 @@ void Rules::add_to(core::Digest& digest) const {
   for (const auto& [id, value] : values_) {
     digest.add(label(id.first, id.second)).add(value_label(value));
   }
-  for (const auto& [id, writes] : writes_) digest.add(writes.requested).add(writes.rejected);
+  for (const auto& [id, writes] : writes_) {
+    digest.add(writes.requested).add(writes.rejected).add(std::uint64_t{writes.is_logged});
+  }
+  digest.add(nodes_).add(std::uint64_t{is_rebootstrapping_});
+  for (const core::ClusterId cluster : clusters_) digest.add(cluster);
   for (const auto& [key, version] : acknowledged_) digest.add(label(key, version));
   digest.add(std::uint64_t{has_elections_});
   for (const auto& [epoch, node] : leaders_) digest.add(epoch).add(node);

@@ -23,15 +23,20 @@ class Rules {
     std::string what;
   };
 
-  explicit Rules(std::uint64_t nodes) : nodes_(nodes) {}
+  /// Disks explains `has_operator`.
+  Rules(std::uint64_t nodes, bool has_operator) : nodes_(nodes), disks_(has_operator) {}
 
   void on_input(core::NodeId node, const core::Input<Protocol>& input);
   void on_output(core::NodeId node, const core::Ready<Protocol>& ready);
+  /// After a majority was restored from backups: later writes are gone, and their versions may be
+  /// issued again.
+  void forget_history();
   /// Those found since the last call.
   std::vector<Violation> take_violations() { return std::exchange(violations_, {}); }
 
   const Disks& disks() const { return disks_; }
   std::uint64_t epochs_led() const { return leaders_.size(); }
+  std::uint64_t rebootstraps() const { return rebootstraps_; }
   void add_to(core::Digest& digest) const;
 
  private:
@@ -54,10 +59,13 @@ class Rules {
     std::uint64_t requested = 0;
     std::uint64_t rejected = 0;
     std::uint64_t versions = 0;
+    bool is_logged = false;  // by any node, durably or not
   };
 
   // rules.cpp: values, and replies to clients.
   void on_start(core::NodeId node, const core::Recovered<Protocol>& recovered);
+  void on_write(core::NodeId node, const Record& record);
+  void check_bootstrap(core::NodeId node, const Founding& founding);
   void on_durable(core::NodeId node, const std::vector<Record>& records);
   void on_request(core::NodeId node, const core::Request<Protocol>& request);
   void on_reply(core::NodeId node, const core::Reply<Protocol>& reply);
@@ -83,6 +91,10 @@ class Rules {
   std::map<std::pair<std::string, Version>, std::optional<core::Bytes>> values_;
   std::map<std::pair<std::string, std::optional<std::string>>, Writes> writes_;
   std::map<std::string, Version> acknowledged_;  // the highest in a reply at quorum or all
+
+  bool is_rebootstrapping_ = false;
+  std::set<core::ClusterId> clusters_;  // that have formed since the last restore
+  std::uint64_t rebootstraps_ = 0;
 
   bool has_elections_ = false;  // the early stages never ask for votes
   std::map<Epoch, core::NodeId> leaders_;

@@ -66,6 +66,13 @@ class StoreRules : public testing::Test {
     rules_.on_input({node}, start);
   }
 
+  /// With --new-cluster, from a disk that records an earlier cluster.
+  void rebootstrap(std::uint32_t node, std::vector<Record> snapshot) {
+    snapshot.emplace_back(Founding{{{1}, {2}, {3}}});
+    restart(node, snapshot);
+    rules_.on_output({node}, {});
+  }
+
   Broken broken() {
     Broken rules;
     for (const auto& violation : rules_.take_violations()) rules.push_back(violation.rule);
@@ -73,7 +80,7 @@ class StoreRules : public testing::Test {
   }
 
  private:
-  Rules rules_{3};
+  Rules rules_{3, true};
   std::uint64_t writes_ = 0;
   std::uint64_t requests_ = 0;
 };
@@ -157,6 +164,25 @@ TEST_F(StoreRules, ASnapshotKeepsEntriesAndTheEpoch) {
   restart(2, {alps({1, 1}, "lake")});
   restart(3, {Promise{1}});
   EXPECT_EQ(broken(), (Broken{Rule::durability, Rule::durability}));
+}
+
+TEST_F(StoreRules, ADeleteThatIsOnlyInMemoryIsReportedAsNeverWritten) {
+  put(alps({1, 1}, "lake"), {1, 2, 3});
+  request(3, Delete{"alps"});
+  reply(3, Written{{1, 2}});
+  EXPECT_EQ(broken(), (Broken{Rule::write_ahead_logging, Rule::write_quorum}));
+}
+
+TEST_F(StoreRules, ANewClusterFormsOnlyFromEqualDisks) {
+  const Entry lake = alps({1, 1}, "lake");
+  put(lake, {1, 2});
+  rebootstrap(1, {lake});
+  persist(1, Founding{{{1}, {2}, {4}}});
+  EXPECT_EQ(broken(), Broken{Rule::synchronized_bootstrap});
+  rebootstrap(1, {lake});
+  persist(3, lake);
+  persist(1, Founding{{{1}, {2}, {5}}});
+  EXPECT_EQ(broken(), Broken{});
 }
 
 TEST_F(StoreRules, EachCitesASectionOfTheBook) {

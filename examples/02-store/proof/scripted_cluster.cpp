@@ -13,13 +13,14 @@ namespace store {
 
 namespace {
 
-Options scripted_options(std::uint32_t nodes) {
+Options scripted_options(std::uint32_t nodes, bool has_operator) {
   Options options;
   options.nodes = nodes;
   options.heartbeat_ms = 100;
   options.silence_ms = 300;
   options.steady_ms = 500;
   options.snapshot_bytes = UINT32_MAX;
+  options.new_cluster = has_operator ? 1 : 0;
   return options;
 }
 
@@ -27,13 +28,13 @@ int deliver_once(const ScriptedCluster::Packet&) { return 1; }
 
 }  // namespace
 
-ScriptedCluster::ScriptedCluster(std::uint32_t nodes, sim::Transcript* transcript)
-    : options_(scripted_options(nodes)),
+ScriptedCluster::ScriptedCluster(std::uint32_t nodes, bool has_operator,
+                                 sim::Transcript* transcript)
+    : options_(scripted_options(nodes, has_operator)),
+      config_(Workload::config(options_, {1})),
       transcript_(transcript),
       promises_(options_),
-      network_(deliver_once) {
-  for (Id node = 1; node <= nodes; ++node) start(node);
-}
+      network_(deliver_once) {}
 
 // ---- Running the nodes --------------------------------------------------------------------------
 
@@ -48,13 +49,14 @@ void ScriptedCluster::trace(Id node, std::string_view does, const std::string& w
   if (transcript_ != nullptr) transcript_->line(now_.mono, label(core::NodeId{node}), does, what);
 }
 
-void ScriptedCluster::step(Id node, const core::Input<Protocol>& input) {
-  std::optional<AnyStore>& core = hosts_[node].core;
-  if (!core || is_exhausted()) return;
+void ScriptedCluster::step(Id node, core::Input<Protocol> input) {
+  Host& host = hosts_[node];
+  if (!host.core || is_exhausted() || !host.door.admits<Protocol>(input)) return;
   ++steps_;
   core::Ready<Protocol> ready;
-  trace(node, "takes", sim::to_text(input));
-  core->step(now_, input, ready);
+  trace(node, "takes", sim::to_brief_text(input));
+  host.core->step(now_, input, ready);
+  host.door.hear(ready);
   promises_.on_step({node}, input, ready);
   narrator_.on_input(now_.mono, {node}, input);
   keep_first_account();
@@ -67,37 +69,76 @@ void ScriptedCluster::step(Id node, const core::Input<Protocol>& input) {
 void ScriptedCluster::carry_out(Id node, const core::Ready<Protocol>& ready) {
   Host& host = hosts_[node];
   for (const auto& write : ready.writes) {
-    trace(node, "writes", sim::to_text(write));
-    if (host.is_stalled) continue;
-    pending_.emplace_back(node, core::Persisted{write.lane, write.seq});
-    if (write.lane != core::Lane::control) continue;  // the whole log is kept instead of snapshots
-    host.disk.log.push_back(write);
-    host.disk.last_control = write.seq;
+    trace(node, "writes", sim::to_brief_text(write));
+    history_.writes.push_back(write);
+    host.unsynced.push_back(write);
+    if (!host.is_stalled) complete_writes(node, 1);
   }
   for (const auto& sent : ready.messages) {
-    trace(node, "sends", sim::to_text(sent));
-    if (sent.to.value == node || !hosts_.contains(sent.to.value)) continue;
-    for (int times = network_({node, sent.to.value, sent.message}); times > 0; --times) {
-      pending_.emplace_back(sent.to.value, core::Receive<Protocol>{{node}, sent.message, {}});
+    trace(node, "sends", sim::to_brief_text(sent));
+    const Packet& packet = history_.packets.emplace_back(Packet{node, sent.to.value, sent.message});
+    if (packet.to == node || !hosts_.contains(packet.to)) continue;
+    for (int times = network_(packet); times > 0; --times) {
+      pending_.emplace_back(packet.to, arrival(packet));
     }
   }
   for (const auto& reply : ready.replies) {
-    trace(node, "replies", sim::to_text(reply));
+    trace(node, "replies", sim::to_brief_text(reply));
     newest_seen_ = std::max(newest_seen_, version_in(reply.result).value_or(Version{}));
+    const auto ticket = static_cast<Ticket>(reply.session.value - 1);
+    if (ticket < history_.requests.size()) history_.requests[ticket].second = reply.result;
   }
+}
+
+void ScriptedCluster::complete_writes(Id node, std::size_t writes) {
+  Host& host = hosts_[node];
+  core::Recovered<Protocol>& contents = host.disk.contents;
+  std::vector<Record>& snapshot = host.disk.next_snapshot;
+  std::map<core::Lane, core::WriteSeq> completed;
+  for (; writes > 0 && !host.unsynced.empty(); --writes, host.unsynced.pop_front()) {
+    const core::Write<Protocol>& write = host.unsynced.front();
+    completed[write.lane] = write.seq;
+    if (write.lane == core::Lane::control) {
+      contents.log.push_back(write);
+      contents.last_control = write.seq;
+      continue;
+    }
+    contents.last_bulk = write.seq;
+    if (write.kind == core::WriteKind::begin) snapshot.clear();
+    snapshot.insert(snapshot.end(), write.records.begin(), write.records.end());
+    if (write.kind != core::WriteKind::commit) continue;
+    contents.snapshot = snapshot;
+    contents.covered = write.covers;
+    std::erase_if(contents.log, [&](const auto& logged) { return logged.seq <= write.covers; });
+  }
+  for (const auto& [lane, seq] : completed) pending_.emplace_back(node, core::Persisted{lane, seq});
+}
+
+core::Receive<Protocol> ScriptedCluster::arrival(const Packet& packet) const {
+  core::Receive<Protocol> received{{packet.from}, packet.message, {}};
+  const Host& sender = hosts_.at(packet.from);
+  if (options_.new_cluster != 0)
+    received.badge = core::Badge{sender.disk.id, sender.door.cluster()};
+  return received;
 }
 
 void ScriptedCluster::settle() {
   while (!pending_.empty()) {
-    const auto [node, input] = std::move(pending_.front());
+    auto [node, input] = std::move(pending_.front());
     pending_.pop_front();
-    step(node, input);
+    step(node, std::move(input));
   }
 }
 
 /// The script continues after a violation, because it may break other promises too.
 void ScriptedCluster::keep_first_account() {
   if (!account_ && !promises_.noted().empty()) account_ = narrator_.account(promises_.noted()[0]);
+}
+
+void ScriptedCluster::fail(const sim::Finding& finding) {
+  if (account_) return;
+  failure_ = finding;
+  account_ = narrator_.account(finding);
 }
 
 // ---- Steps of a script --------------------------------------------------------------------------
@@ -125,28 +166,33 @@ void ScriptedCluster::isolate(const std::set<Id>& nodes) {
 void ScriptedCluster::heal() { use_network("the network healed", deliver_once); }
 
 void ScriptedCluster::deliver(const std::vector<Packet>& packets) {
-  for (const Packet& packet : packets) {
-    step(packet.to, core::Receive<Protocol>{{packet.from}, packet.message, {}});
-  }
+  for (const Packet& packet : packets) step(packet.to, arrival(packet));
   settle();
 }
 
-void ScriptedCluster::wait() {
+void ScriptedCluster::wait(std::chrono::milliseconds time) {
   constexpr std::chrono::milliseconds tick(10);
-  for (const core::Instant end = now_.mono + std::chrono::milliseconds(1'500); now_.mono < end;) {
+  for (const core::Instant end = now_.mono + time; now_.mono < end;) {
     now_.mono += tick;
     now_.wall += tick;
-    for (const auto& [node, host] : hosts_) {
-      const auto due = host.core ? host.core->next_timeout() : std::nullopt;
-      if (due && *due <= now_.mono) step(node, core::Timeout{});
-    }
-    settle();
+    fire_timers();
   }
 }
 
-void ScriptedCluster::request(Id node, const Command& command) {
-  step(node, core::Request<Protocol>{{++requests_}, {1}, command});
+void ScriptedCluster::fire_timers() {
+  for (const auto& [node, host] : hosts_) {
+    const auto due = host.core ? host.core->next_timeout() : std::nullopt;
+    if (due && *due <= now_.mono) step(node, core::Timeout{});
+  }
   settle();
+}
+
+ScriptedCluster::Ticket ScriptedCluster::request(Id node, const Command& command) {
+  const Ticket ticket = history_.requests.size();
+  history_.requests.emplace_back(command, std::nullopt);
+  step(node, core::Request<Protocol>{{ticket + 1}, {1}, command});
+  settle();
+  return ticket;
 }
 
 void ScriptedCluster::stall_disk(Id node) {
@@ -154,17 +200,67 @@ void ScriptedCluster::stall_disk(Id node) {
   hosts_[node].is_stalled = true;
 }
 
+void ScriptedCluster::sync(Id node, std::size_t writes) {
+  complete_writes(node, writes);
+  settle();
+}
+
+void ScriptedCluster::resume_disk(Id node) {
+  note(label(core::NodeId{node}) + "'s disk resumed");
+  hosts_[node].is_stalled = false;
+  sync(node);
+}
+
+void ScriptedCluster::set_disk_full(Id node, bool is_full) {
+  note(label(core::NodeId{node}) + (is_full ? "'s disk became full" : "'s disk had space again"));
+  step(node, core::Room{!is_full});
+  settle();
+}
+
 void ScriptedCluster::crash(Id node) {
   note(label(core::NodeId{node}) + " crashed");
   hosts_[node].core.reset();
+  hosts_[node].door = {};
+  hosts_[node].unsynced.clear();
   hosts_[node].is_stalled = false;
 }
 
 void ScriptedCluster::start(Id node) {
   Host& host = hosts_[node];
-  host.core.emplace(Workload::config(options_, {node}), node);
-  step(node, core::Start<Protocol>{host.disk, ++host.starts, {}});
+  config_.self = {node};
+  host.core.emplace(config_, ++starts_);
+  if (host.disk.starts == 0) host.disk.id = {starts_};
+  core::Start<Protocol> input{host.disk.contents, ++host.disk.starts, {}};
+  if (options_.new_cluster != 0) input.disk = host.disk.id;
+  step(node, std::move(input));
   settle();
+}
+
+void ScriptedCluster::start_all() {
+  for (const core::Peer& member : config_.members) {
+    if (!hosts_[member.id.value].core) start(member.id.value);
+  }
+}
+
+void ScriptedCluster::crash_all() {
+  for (const auto& [node, host] : hosts_) {
+    if (host.core) crash(node);
+  }
+}
+
+void ScriptedCluster::back_up(Id node) {
+  note(label(core::NodeId{node}) + "'s disk was backed up");
+  hosts_[node].backup = hosts_[node].disk;
+}
+
+void ScriptedCluster::restore(Id node) {
+  note(label(core::NodeId{node}) + " was restored from its backup");
+  hosts_[node].disk = hosts_[node].backup;
+}
+
+void ScriptedCluster::erase_disk(Id node) {
+  note(label(core::NodeId{node}) + "'s disk was replaced with an empty one");
+  hosts_[node].disk = {};
 }
 
 void ScriptedCluster::converge() {
@@ -181,7 +277,8 @@ void ScriptedCluster::converge() {
 
 sim::ScriptedRun ScriptedCluster::result() const {
   sim::RunResult result;
-  result.noted.assign(promises_.noted().begin(), promises_.noted().end());
+  if (failure_) result.noted.push_back(*failure_);
+  result.noted.insert(result.noted.end(), promises_.noted().begin(), promises_.noted().end());
   result.events = steps_;
   result.simulated = now_.mono.time_since_epoch();
   result.hash = hash_.value();

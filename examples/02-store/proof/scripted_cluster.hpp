@@ -1,9 +1,10 @@
 // A cluster of any core, where a script decides when time passes and which messages are lost.
 //
-// A script asserts nothing: Promises checks it like any other run. Messages arrive and writes
-// become durable at once, unless the script says otherwise.
+// Promises checks it like any other run. Messages arrive and writes become durable at once, unless
+// the script says otherwise.
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <deque>
 #include <functional>
@@ -11,8 +12,10 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
+#include "core/door.hpp"
 #include "narrator.hpp"
 #include "promises.hpp"
 #include "sim/scripts.hpp"
@@ -35,8 +38,17 @@ class ScriptedCluster {
   /// How many times a packet arrives; 0 loses it.
   using Network = std::function<int(const Packet&)>;
 
-  /// `transcript` may be null.
-  ScriptedCluster(std::uint32_t nodes, sim::Transcript* transcript);
+  /// Identifies a request.
+  using Ticket = std::size_t;
+
+  /// No node runs yet. With `has_operator`, disks have IDs and can be replaced. `transcript` may be
+  /// null.
+  ScriptedCluster(std::uint32_t nodes, bool has_operator, sim::Transcript* transcript);
+
+  /// For every node that starts from now on.
+  Config& config() { return config_; }
+  /// Tells the reader what happens.
+  void note(const std::string& sentence);
 
   /// Each of these three replaces the network. `description` is for the reader.
   void use_network(const std::string& description, Network network);
@@ -46,50 +58,93 @@ class ScriptedCluster {
   /// For packets that the network has held back.
   void deliver(const std::vector<Packet>& packets);
 
-  /// Lets enough time pass for a failover and for requests to time out.
-  void wait();
+  /// By default, lets enough time pass for a failover and for requests to time out.
+  void wait(std::chrono::milliseconds time = std::chrono::milliseconds(1'500));
+  /// Those that are due. No time passes.
+  void fire_timers();
   /// Sends a client's request. No time passes.
-  void request(Id node, const Command& command);
+  Ticket request(Id node, const Command& command);
   /// The highest version in any reply so far.
   Version newest_seen() const { return newest_seen_; }
 
   /// The node's writes stay in its page cache, until a crash loses them.
   void stall_disk(Id node);
+  /// Completes the oldest `writes` of a stalled disk.
+  void sync(Id node, std::size_t writes = SIZE_MAX);
+  void resume_disk(Id node);
+  void set_disk_full(Id node, bool is_full);
+
   void crash(Id node);
   void start(Id node);
+  /// Every node in config() that is down.
+  void start_all();
+  void crash_all();
+
+  void back_up(Id node);
+  /// For a node that is down.
+  void restore(Id node);
+  void erase_disk(Id node);
+  /// See Rules::forget_history().
+  void forget_history() { promises_.forget_history(); }
 
   /// Waits, and then checks that all replicas are equal.
   void converge();
 
   sim::ScriptedRun result() const;
 
- private:
+ protected:
+  struct Disk {
+    core::DiskId id;
+    std::uint64_t starts = 0;
+    core::Recovered<Protocol> contents;
+    std::vector<Record> next_snapshot;
+  };
+
   struct Host {
     std::optional<AnyStore> core;
-    core::Recovered<Protocol> disk;
-    std::uint64_t starts = 0;
+    core::Door door;
+    Disk disk;
+    Disk backup;
+    std::deque<core::Write<Protocol>> unsynced;
     bool is_stalled = false;
   };
 
+  /// What all nodes have done, in order. Lost packets are included.
+  struct History {
+    std::vector<Packet> packets;
+    std::vector<core::Write<Protocol>> writes;
+    std::vector<std::pair<Command, std::optional<Result>>> requests;  // by Ticket
+  };
+
+  const std::map<Id, Host>& hosts() const { return hosts_; }
+  const History& history() const { return history_; }
+  /// Ends up in result(), unless an earlier violation explains it.
+  void fail(const sim::Finding& finding);
+
+ private:
   bool is_exhausted() const;
-  void note(const std::string& sentence);
-  void step(Id node, const core::Input<Protocol>& input);
+  void complete_writes(Id node, std::size_t writes);
+  core::Receive<Protocol> arrival(const Packet& packet) const;
+  void step(Id node, core::Input<Protocol> input);
   void carry_out(Id node, const core::Ready<Protocol>& ready);
   void settle();
   void keep_first_account();
   void trace(Id node, std::string_view does, const std::string& what);
 
   Options options_;
+  Config config_;
   sim::Transcript* transcript_;
   Promises promises_;
   Narrator narrator_;
   std::optional<sim::Account> account_;
+  std::optional<sim::Finding> failure_;
   std::map<Id, Host> hosts_;
+  History history_;
   Network network_;
   std::deque<std::pair<Id, core::Input<Protocol>>> pending_;
   core::Now now_;
   Version newest_seen_;
-  std::uint64_t requests_ = 0;
+  std::uint32_t starts_ = 0;  // of all nodes; the source of unique seeds and disk IDs
   std::uint64_t steps_ = 0;
   core::Digest hash_;
 };

@@ -37,6 +37,8 @@ void vote_crash_write(ScriptedCluster& cluster) {
   cluster.start(1);
   cluster.isolate({2});
   cluster.request(3, put("lake.jpg"));
+  cluster.wait();
+  cluster.request(3, put("peak.jpg"));
 }
 
 void leader_restarts(ScriptedCluster& cluster) {
@@ -154,7 +156,8 @@ void empty_and_deleted(ScriptedCluster& cluster) {
 sim::Script script(std::string_view name, std::uint32_t nodes, void (*play)(ScriptedCluster&),
                    std::vector<std::string_view> settings = {}) {
   const auto run = [nodes, play](sim::Transcript* transcript) {
-    ScriptedCluster cluster(nodes, transcript);
+    ScriptedCluster cluster(nodes, false, transcript);
+    cluster.start_all();
     cluster.wait();
     play(cluster);
     return cluster.result();
@@ -164,22 +167,23 @@ sim::Script script(std::string_view name, std::uint32_t nodes, void (*play)(Scri
 
 }  // namespace
 
-sim::Program with_scripts(const sim::Program& random) {
+sim::Program with_scripts(const sim::Program& random, const std::vector<sim::Script>& more) {
   const std::vector<std::string_view> writes_only = {"read_percent=0", "heal_all=1"};
-  return sim::with_scripts(random,
-                           {
-                               script("new-then-old", 3, new_then_old),
-                               script("split-brain", 3, split_brain, writes_only),
-                               script("vote-crash-write", 3, vote_crash_write, writes_only),
-                               script("leader-restarts", 3, leader_restarts, writes_only),
-                               script("late-votes", 3, late_votes, writes_only),
-                               script("duplicate-acks", 5, duplicate_acks, writes_only),
-                               script("duplicate-votes", 5, duplicate_votes, writes_only),
-                               script("slow-repair", 3, slow_repair),
-                               script("read-your-writes", 3, read_your_writes),
-                               script("missed-delete", 3, missed_delete),
-                               script("empty-and-deleted", 1, empty_and_deleted, {"nodes=1"}),
-                           });
+  std::vector<sim::Script> scripts = {
+      script("new-then-old", 3, new_then_old),
+      script("split-brain", 3, split_brain, writes_only),
+      script("vote-crash-write", 3, vote_crash_write, writes_only),
+      script("leader-restarts", 3, leader_restarts, writes_only),
+      script("late-votes", 3, late_votes, writes_only),
+      script("duplicate-acks", 5, duplicate_acks, writes_only),
+      script("duplicate-votes", 5, duplicate_votes, writes_only),
+      script("slow-repair", 3, slow_repair),
+      script("read-your-writes", 3, read_your_writes),
+      script("missed-delete", 3, missed_delete),
+      script("empty-and-deleted", 1, empty_and_deleted, {"nodes=1"}),
+  };
+  scripts.insert(scripts.end(), more.begin(), more.end());
+  return sim::with_scripts(random, scripts);
 }
 
 }  // namespace store

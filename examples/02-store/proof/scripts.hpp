@@ -2,11 +2,14 @@
 // rarely produce.
 #pragma once
 
-#include "sim/program.hpp"
+#include <vector>
+
+#include "sim/scripts.hpp"
 
 namespace store {
 
-/// Makes the first seeds of `random` run those scripts that fit the --set options.
-sim::Program with_scripts(const sim::Program& random);
+/// Makes the first seeds of `random` run those scripts that fit the --set options. `more`
+/// follow those that every core must pass.
+sim::Program with_scripts(const sim::Program& random, const std::vector<sim::Script>& more = {});
 
 }  // namespace store

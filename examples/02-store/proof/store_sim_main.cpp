@@ -4,6 +4,9 @@
 #include "client_wire.hpp"
 #include "narrator.hpp"
 #include "promises.hpp"
+#include "rebootstrap.hpp"
+#include "scenario.hpp"
+#include "scripts.hpp"
 #include "sim/main.hpp"
 #include "store.hpp"
 #include "system/narrate.hpp"
@@ -25,11 +28,13 @@ struct System : Workload {
     Options options = Workload::draw_options(prng);
     options.lasting_one_way = prng.below(4) == 0 ? 1 : 0;
     options.small_limits = prng.below(4) == 0 ? 1 : 0;
-    if (prng.below(4) != 0) return options;
-    options.keys = 1;
-    options.one_percent = options.delete_percent = 0;
-    options.read_percent = 60;
-    options.short_cuts = options.power_cuts = 0;
+    if (prng.below(4) == 0) {
+      options.keys = 1;
+      options.one_percent = options.delete_percent = 0;
+      options.read_percent = 60;
+      options.short_cuts = options.power_cuts = 0;
+    }
+    options.new_cluster = prng.below(8) == 0 ? 1 : 0;
     return options;
   }
 
@@ -38,6 +43,7 @@ struct System : Workload {
     sim::Cluster cluster = Workload::cluster(options);
     const bool is_contended = options.keys == 1 && options.one_percent == 0;
     if (is_contended) cluster.pulse = std::chrono::milliseconds(200);
+    if (options.new_cluster != 0) prepare_for_rebootstrap(cluster);
     return cluster;
   }
 };
@@ -49,5 +55,7 @@ int main(int argc, char** argv) {
   sim::Program program = sim::program_of<store::System>();
   program.promises.assign(store::all_promises.begin(), store::all_promises.end());
   program.narrate = sys::narrate<store::System, store::Narrator>;
+  store::AnyStore::use(store::AnyStore::maker_of<store::Store>());
+  program = store::with_scripts(store::with_rebootstrap(program), store::shipped_scripts());
   return sim::run_program(program, argc, argv);
 }

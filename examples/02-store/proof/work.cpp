@@ -94,6 +94,7 @@ Config Workload::config(const Options& options, core::NodeId node, const sim::Se
   for (std::uint32_t id = 1; id <= nodes; ++id) {
     config.members.push_back({core::NodeId{id}, address(core::NodeId{id}, setup.moves)});
   }
+  config.new_cluster = options.new_cluster != 0 && setup.moves > 0;
   config.heartbeat_ms = options.heartbeat_ms;
   config.silence_ms = options.silence_ms;
   config.steady_ms = options.steady_ms;

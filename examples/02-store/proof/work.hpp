@@ -36,6 +36,7 @@ struct Options {
   std::uint32_t late_messages = 0;  // 1: yes; sim::Cluster explains these two
   std::uint32_t lasting_one_way = 0;
   std::uint32_t small_limits = 0;  // 1: values and the disk's backlog reach their limits
+  std::uint32_t new_cluster = 0;   // 1: after a move, nodes start with --new-cluster
 };
 
 constexpr auto describe(wire::Type<Options>) {
@@ -60,7 +61,8 @@ constexpr auto describe(wire::Type<Options>) {
                            wire::field<19>("empty_percent", &Options::empty_percent),
                            wire::field<20>("late_messages", &Options::late_messages),
                            wire::field<21>("lasting_one_way", &Options::lasting_one_way),
-                           wire::field<22>("small_limits", &Options::small_limits));
+                           wire::field<22>("small_limits", &Options::small_limits),
+                           wire::field<23>("new_cluster", &Options::new_cluster));
 }
 
 /// "key-0" and so on: the keys that clients write and read.

@@ -1,0 +1,169 @@
+#include "scenario.hpp"
+
+#include <algorithm>
+#include <cstddef>
+
+#include "messages_wire.hpp"
+#include "wire/wire.hpp"
+
+namespace store {
+
+namespace {
+
+/// The checker that reports an unmet expectation.
+constexpr std::string_view documented_behavior = "documented-behavior";
+
+/// Stops at the first case that fails.
+sim::ScriptedRun play_topic(const Topic& topic, sim::Transcript* transcript) {
+  sim::ScriptedRun all;
+  for (const Topic::Case& one : topic.cases) {
+    Scenario scenario(one.nodes, transcript);
+    scenario.note("scenario: " + std::string(one.about));
+    one.play(scenario);
+    sim::ScriptedRun run = scenario.result();
+    run.result.events += all.result.events;
+    run.result.hash = core::Digest().add(all.result.hash).add(run.result.hash).value();
+    all = run;
+    if (run.result.noted.empty()) continue;
+    sim::Finding& first = all.result.noted.front();
+    if (first.checker == documented_behavior) {
+      first.what = std::string(one.about) + ": " + first.what;
+      all.account.rule = topic.requirement;
+      all.account.reading = "examples/02-store/README.md, \"" + std::string(topic.section) + "\"";
+    }
+    break;
+  }
+  return all;
+}
+
+}  // namespace
+
+// ---- Steps --------------------------------------------------------------------------------------
+
+Scenario::Scenario(std::uint32_t nodes, sim::Transcript* transcript)
+    : ScriptedCluster(nodes, true, transcript) {
+  config().heartbeat_ms = heartbeat.count();
+  config().silence_ms = silence.count();
+  config().steady_ms = steady.count();
+  config().request_timeout_ms = request_timeout.count();
+}
+
+void Scenario::launch() {
+  start_all();
+  fire_timers();
+  wait(steady + failover);
+  mark();
+}
+
+void Scenario::boot(Id node) {
+  start(node);
+  fire_timers();
+}
+
+void Scenario::restart_all(bool new_cluster) {
+  crash_all();
+  config().new_cluster = new_cluster;
+  launch();
+}
+
+void Scenario::set_peers(std::uint32_t nodes) {
+  note("the length of --peers became " + std::to_string(nodes));
+  Options options;
+  options.nodes = nodes;
+  config().members = Workload::config(options, {1}).members;
+}
+
+void Scenario::lose(const std::string& what, const std::function<bool(const Packet&)>& is_lost) {
+  use_network("the network began to lose only " + what,
+              [is_lost](const Packet& packet) { return is_lost(packet) ? 0 : 1; });
+}
+
+// ---- Observations -------------------------------------------------------------------------------
+
+void Scenario::mark() {
+  marked_packets_ = history().packets.size();
+  marked_writes_ = history().writes.size();
+}
+
+std::vector<Scenario::Packet> Scenario::packets() const {
+  const std::vector<Packet>& all = history().packets;
+  return {all.begin() + static_cast<std::ptrdiff_t>(marked_packets_), all.end()};
+}
+
+std::vector<core::Write<Protocol>> Scenario::writes() const {
+  const std::vector<core::Write<Protocol>>& all = history().writes;
+  return {all.begin() + static_cast<std::ptrdiff_t>(marked_writes_), all.end()};
+}
+
+Heartbeat Scenario::heartbeat_of(Id node) const {
+  const std::vector<Packet>& all = history().packets;
+  const auto last = std::ranges::find_if(all.rbegin(), all.rend(), [&](const Packet& packet) {
+    return packet.from == node && is<Heartbeat>(packet);
+  });
+  return last == all.rend() ? Heartbeat{} : std::get<Heartbeat>(last->message);
+}
+
+// ---- Expectations -------------------------------------------------------------------------------
+
+void Scenario::expect(const std::string& what, const std::string& actual,
+                      const std::string& expected) {
+  if (actual == expected) return;
+  fail({std::string(documented_behavior), what + " should be " + expected + ", but is " + actual});
+}
+
+void Scenario::expect(const std::string& what, std::uint64_t actual, std::uint64_t expected) {
+  expect(what, std::to_string(actual), std::to_string(expected));
+}
+
+void Scenario::expect_reply(Ticket ticket, const std::string& expected) {
+  const auto& [command, result] = history().requests[ticket];
+  const Query query = query_of(command);
+  expect(std::string("the result of a ") + (query.writes ? "write" : "read") + " of " + query.key +
+             " at " + label(query.level),
+         '"' + (result ? outcome_label(*result) : "pending") + '"', '"' + expected + '"');
+}
+
+void Scenario::ask(Id node, const Command& command, const std::string& expected) {
+  expect_reply(request(node, command), expected);
+}
+
+void Scenario::expect_leader(Id leader) {
+  Heartbeat newest;
+  for (const auto& [node, host] : hosts()) {
+    const Heartbeat last = heartbeat_of(node);
+    if (host.core && last.leader.value == node && last.epoch > newest.epoch) newest = last;
+  }
+  expect("the leader", newest.leader.value == 0 ? "no node" : label(newest.leader),
+         label(core::NodeId{leader}));
+}
+
+void Scenario::expect_disk(Id node, const std::string& expected) {
+  expect("the reported state of " + label(core::NodeId{node}) + "'s disk",
+         label(heartbeat_of(node).disk_fault), expected);
+}
+
+std::string outcome_label(const Result& result) {
+  if (const auto* found = std::get_if<Found>(&result)) return std::string(found->value.view());
+  if (const auto* refused = std::get_if<Refused>(&result)) {
+    return std::string(wire::name_of(refused->reason));
+  }
+  if (std::holds_alternative<Missing>(result)) return "missing";
+  return std::holds_alternative<Written>(result) ? "written" : "unknown";
+}
+
+Put put_photo(const std::string& photo, Level level) { return {"alps", core::Bytes(photo), level}; }
+
+std::vector<sim::Script> shipped_scripts() {
+  std::vector<sim::Script> scripts;
+  for (const Topic& topic :
+       {new_cluster_topic(), rollback_topic(), failover_topic(), disk_health_topic(),
+        requests_topic(), anti_entropy_topic(), snapshots_topic(), client_topic()}) {
+    const auto play = [topic](sim::Transcript* transcript) {
+      return play_topic(topic, transcript);
+    };
+    scripts.push_back({topic.name, play});
+  }
+  return scripts;
+}
+
+}  // namespace store

@@ -1,0 +1,266 @@
+// How replicas catch up and how logs stay short: promptly, in bounded chunks, and without waste.
+#include <algorithm>
+
+#include "scenario.hpp"
+
+namespace store {
+
+namespace {
+
+constexpr std::uint32_t entry_bytes = 100;
+
+/// They sort by their number, which is below 90.
+std::string sorted_key(std::uint32_t number) { return "key-" + std::to_string(10 + number); }
+
+/// Its entry takes `entry_bytes`.
+Put sized_put(std::uint32_t number, Level level = Level::quorum) {
+  const std::string key = sorted_key(number);
+  const auto overhead = static_cast<std::size_t>(size_of(Entry{key, {}, core::Bytes()}));
+  return {key, core::Bytes(std::string(entry_bytes - overhead, 'x')), level};
+}
+
+void write_entry(Scenario& s, Scenario::Id node, std::uint32_t number,
+                 Level level = Level::quorum) {
+  s.ask(node, sized_put(number, level), "written");
+}
+
+void write_entries(Scenario& s, std::uint32_t count) {
+  for (std::uint32_t number = 0; number < count; ++number) write_entry(s, 3, number);
+}
+
+// ---- Anti-entropy -------------------------------------------------------------------------------
+
+std::map<std::string, Version> versions_on(const Scenario& s, Scenario::Id node) {
+  std::map<std::string, Version> versions;
+  for (const Record& record : records_in(s.disk(node))) {
+    const auto* entry = std::get_if<Entry>(&record);
+    if (entry != nullptr) versions[entry->key] = std::max(versions[entry->key], entry->version);
+  }
+  return versions;
+}
+
+void expect_caught_up(Scenario& s) {
+  std::map<std::string, Version> own = versions_on(s, 1);
+  std::uint64_t stale = 0;
+  for (const auto& [key, version] : versions_on(s, 3)) {
+    if (own[key] < version) ++stale;
+  }
+  s.expect("the number of keys that node 1 lacks", stale, 0);
+}
+
+void expect_repairs(Scenario& s, std::uint64_t expected) {
+  s.expect("the number of repairs sent to node 1", s.count<Repair>(2, 1) + s.count<Repair>(3, 1),
+           expected);
+}
+
+/// The chunks that node 1 has requested.
+std::vector<Compare> chunk_requests(const Scenario& s) {
+  std::vector<Compare> requests;
+  for (const Scenario::Packet& packet : s.packets()) {
+    const auto* compare = std::get_if<Compare>(&packet.message);
+    if (packet.from == 1 && compare != nullptr && compare->step != CompareStep::done) {
+      requests.push_back(*compare);
+    }
+  }
+  return requests;
+}
+
+/// Node 1 is down afterwards.
+void miss_twelve_keys(Scenario& s) {
+  s.launch();
+  s.crash(1);
+  write_entries(s, 12);
+}
+
+void catch_up(Scenario& s, std::uint32_t max_keys, std::uint32_t max_bytes,
+              std::uint64_t per_chunk) {
+  s.config().max_piece_keys = max_keys;
+  s.config().max_piece_bytes = max_bytes;
+  miss_twelve_keys(s);
+  s.boot(1);
+  s.wait(Scenario::heartbeat);
+  expect_caught_up(s);
+  expect_repairs(s, 12);
+  std::uint64_t chunk = 0;
+  std::uint64_t largest = 0;
+  for (const Scenario::Packet& packet : s.packets()) {
+    if (packet.to == 1 && Scenario::is<Repair>(packet)) largest = std::max(largest, ++chunk);
+    if (packet.to == 1 && Scenario::is<Compare>(packet)) chunk = 0;
+  }
+  s.expect("the number of repairs in the largest chunk", largest, per_chunk);
+}
+
+/// Of three chunks, node 1 then lacks the end of the first, the start of the second and the end of
+/// the last.
+void miss_three_keys(Scenario& s) {
+  s.config().max_piece_keys = 4;
+  s.launch();
+  write_entries(s, 12);
+  s.crash(1);
+  for (const std::uint32_t number : {3U, 4U, 11U}) write_entry(s, 3, number);
+}
+
+void repair_only_stale_keys(Scenario& s) {
+  miss_three_keys(s);
+  s.boot(1);
+  s.wait(Scenario::heartbeat);
+  expect_caught_up(s);
+  expect_repairs(s, 3);
+  for (const Compare& request : chunk_requests(s)) {
+    s.expect("the number of keys in a chunk request", request.versions.size(), 4);
+  }
+  s.mark();
+  s.wait();
+  s.expect("the number of chunks requested from equal replicas", chunk_requests(s).size(), 0);
+}
+
+void lose_chunk_replies(Scenario& s) {
+  miss_three_keys(s);
+  s.lose("the replies that end a chunk", [](const Scenario::Packet& packet) {
+    const auto* compare = std::get_if<Compare>(&packet.message);
+    return compare != nullptr && compare->step == CompareStep::done;
+  });
+  s.boot(1);
+  s.wait(6 * Scenario::failover);
+  expect_caught_up(s);
+}
+
+void wait_for_the_disk(Scenario& s) {
+  s.config().max_piece_bytes = 2 * entry_bytes;
+  miss_twelve_keys(s);
+  s.boot(1);
+  s.stall_disk(1);
+  s.wait(Scenario::heartbeat);
+  expect_repairs(s, 2);
+  s.resume_disk(1);
+  expect_caught_up(s);
+}
+
+void try_another_peer(Scenario& s) {
+  miss_twelve_keys(s);
+  s.lose("chunk requests to node 2", [](const Scenario::Packet& packet) {
+    return packet.to == 2 && Scenario::is<Compare>(packet);
+  });
+  s.boot(1);
+  s.wait(Scenario::heartbeat + Scenario::silence);
+  expect_caught_up(s);
+}
+
+/// A scan has ten chunks, so the next one is due after ten heartbeats.
+void pace_scans(Scenario& s) {
+  s.config().max_piece_keys = 2;
+  s.launch();
+  write_entries(s, 20);
+  s.crash(2);
+  s.wait();
+  s.lose<Replicate>("replicated writes");
+  s.mark();
+  for (int i = 0; i < 11; ++i) {
+    write_entry(s, 3, 19, Level::one);
+    s.wait(Scenario::heartbeat);
+    s.expect("the number of chunks requested so far", chunk_requests(s).size(), i < 10 ? 10 : 20);
+  }
+  write_entry(s, 3, 19, Level::one);
+  s.wait(2 * Scenario::heartbeat);
+  expect_caught_up(s);
+
+  s.lose<Replicate, Repair>("replicated writes and repairs");
+  write_entry(s, 3, 19, Level::one);
+  s.mark();
+  s.wait(5 * Scenario::heartbeat);
+  s.expect("the number of chunks requested for one difference", chunk_requests(s).size(), 10);
+
+  s.lose("replicated writes and the last chunk", [](const Scenario::Packet& packet) {
+    const auto* compare = std::get_if<Compare>(&packet.message);
+    return Scenario::is<Replicate>(packet) || (compare != nullptr && !compare->until);
+  });
+  write_entry(s, 3, 19, Level::one);
+  s.wait(2 * Scenario::heartbeat);
+  s.heal();
+  s.wait(Scenario::silence + Scenario::heartbeat);
+  expect_caught_up(s);
+}
+
+// ---- Snapshots ----------------------------------------------------------------------------------
+
+std::uint64_t log_bytes_on(const Scenario& s) {
+  std::uint64_t bytes = 0;
+  for (const core::Write<Protocol>& write : s.disk(1).log) {
+    for (const Record& record : write.records) bytes += size_of(record);
+  }
+  return bytes;
+}
+
+/// Five keys are overwritten again and again, with one restart in between.
+void compact(Scenario& s, std::uint32_t snapshot_bytes, std::uint32_t chunk_bytes,
+             std::uint64_t per_chunk) {
+  constexpr std::uint32_t keys = 5;
+  s.config().snapshot_bytes = snapshot_bytes;
+  s.config().max_piece_bytes = chunk_bytes;
+  s.launch();
+  for (std::uint32_t i = 0; i < 60; ++i) {
+    const std::uint64_t grown = log_bytes_on(s) + entry_bytes;
+    write_entry(s, 1, i % keys);
+    const bool is_due = grown >= snapshot_bytes + keys * entry_bytes;
+    s.expect("the number of bytes in the log", log_bytes_on(s), is_due ? 0 : grown);
+    if (i == 40) s.restart_all(false);
+  }
+  std::size_t largest = 0;
+  for (const auto& write : s.writes()) largest = std::max(largest, write.records.size());
+  s.expect("the number of entries in a snapshot's largest chunk", largest, per_chunk);
+}
+
+void keep_the_epoch(Scenario& s) {
+  s.config().snapshot_bytes = 1;
+  s.launch();
+  s.restart_all(false);
+  s.ask(1, put_photo("lake.jpg"), "written");
+}
+
+/// A snapshot needs space before it frees any, so only a small one is written.
+void compact_on_a_full_disk(Scenario& s, std::uint32_t snapshot_bytes, std::uint64_t entries) {
+  s.config().snapshot_bytes = snapshot_bytes;
+  s.launch();
+  write_entry(s, 1, 0);
+  s.stall_disk(1);
+  s.request(1, sized_put(0));
+  s.set_disk_full(1, true);
+  s.sync(1);
+  s.resume_disk(1);
+  s.expect("the number of entries in the log", log_bytes_on(s) / entry_bytes, entries);
+}
+
+}  // namespace
+
+Topic anti_entropy_topic() {
+  return {"anti-entropy",
+          "A stale node fetches each missing entry once, in bounded chunks, as fast as its disk "
+          "allows. While clients write, each chunk postpones the next scan by a heartbeat.",
+          "How it works",
+          {{"a chunk holds 4 keys", 3, [](Scenario& s) { catch_up(s, 4, 10'000, 4); }},
+           {"a chunk ends at 200 bytes", 3, [](Scenario& s) { catch_up(s, 10, 200, 2); }},
+           {"a chunk ends at 201 bytes", 3, [](Scenario& s) { catch_up(s, 10, 201, 3); }},
+           {"three of twelve keys are stale", 3, repair_only_stale_keys},
+           {"no chunk is confirmed", 3, lose_chunk_replies},
+           {"the stale node's disk is slow", 3, wait_for_the_disk},
+           {"one peer does not reply", 3, try_another_peer},
+           {"clients keep writing", 3, pace_scans}}};
+}
+
+Topic snapshots_topic() {
+  return {"snapshots",
+          "A snapshot, written in bounded chunks, replaces the log once that is --snapshot-bytes "
+          "longer than the stored entries.",
+          "How it works",
+          {{"500 bytes are stored, with --snapshot-bytes 1000", 1,
+            [](Scenario& s) { compact(s, 1'000, 200, 2); }},
+           {"500 bytes are stored, with --snapshot-bytes 1001", 1,
+            [](Scenario& s) { compact(s, 1'001, 201, 3); }},
+           {"a snapshot replaces a vote", 1, keep_the_epoch},
+           {"a full disk has space for a small snapshot", 1,
+            [](Scenario& s) { compact_on_a_full_disk(s, entry_bytes, 0); }},
+           {"a full disk has no space for a large snapshot", 1,
+            [](Scenario& s) { compact_on_a_full_disk(s, entry_bytes - 1, 2); }}}};
+}
+
+}  // namespace store

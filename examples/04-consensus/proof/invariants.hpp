@@ -66,6 +66,14 @@ class Invariants : public sim::Judge {
     Position entry;           // that was appended for it; index 0: none
   };
 
+  /// The evidence for lease reads, by the node's own clock.
+  struct Lease {
+    std::map<std::uint64_t, core::Instant> rounds;  // when each recent one was first sent
+    core::Instant until;                            // no other node can be elected before this
+    Term released;                                  // in which it last sent TimeoutNow
+    core::Instant votes_from;                       // its leader's lease may last until then
+  };
+
   /// A node after its previous step.
   struct Before {
     Term term;
@@ -83,6 +91,7 @@ class Invariants : public sim::Judge {
     std::map<RequestKey, Request> requests;
     std::uint64_t round = 0;
     std::map<core::NodeId, std::uint64_t> confirmed_rounds;
+    Lease lease;
     std::size_t checked_messages = 0;  // in this turn
     std::size_t checked_replies = 0;
   };
@@ -121,6 +130,7 @@ class Invariants : public sim::Judge {
 
   // invariants_requests.cpp
   void track_request(const Step& step, Before& before) const;
+  void check_lease(const Step& step, Before& before);
   void check_responses(const Step& step, Before& before);
   void check_response(const Step& step, Before& before, const RequestKey& key,
                       const Result& result);

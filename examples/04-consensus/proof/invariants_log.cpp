@@ -26,15 +26,18 @@ void Invariants::track_log_end(const Step& step, Before& before) {
 }
 
 void Invariants::check_restart(const Step& step, const Before& before) {
-  for (const auto& write : std::get<core::Start<Protocol>>(step.input).recovered.log) {
-    for (const Record& record : write.records) {
+  const auto check_vote_in = [&](const std::vector<Record>& records) {
+    for (const Record& record : records) {
       const auto* saved = std::get_if<TermAndVote>(&record);
       if (saved == nullptr || saved->current_term < step.raft.current_term()) continue;
       if (saved->voted_for == core::NodeId{} || saved->voted_for == step.raft.voted_for()) continue;
       report(Rule::persistent_state, step,
              "restarted without its vote in " + label(saved->current_term));
     }
-  }
+  };
+  const auto& disk = std::get<core::Start<Protocol>>(step.input).recovered;
+  check_vote_in(disk.snapshot);
+  for (const auto& write : disk.log) check_vote_in(write.records);
   const Log& log = step.raft.log();
   for (Index index = log.base_index() + 1; index <= log.last_index(); ++index) {
     const Position position{log.term_at(index), index};

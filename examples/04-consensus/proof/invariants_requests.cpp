@@ -7,6 +7,21 @@
 
 namespace raft {
 
+namespace {
+
+/// The leader, and the followers that have replied to `round` or a later one.
+std::set<core::NodeId> confirmers(core::NodeId leader,
+                                  const std::map<core::NodeId, std::uint64_t>& confirmed_rounds,
+                                  std::uint64_t round) {
+  std::set<core::NodeId> nodes = {leader};
+  for (const auto& [node, confirmed] : confirmed_rounds) {
+    if (confirmed >= round) nodes.insert(node);
+  }
+  return nodes;
+}
+
+}  // namespace
+
 void Invariants::track_request(const Step& step, Before& before) const {
   const auto open = [&](const RequestKey& key, const Command& command) {
     const Position entry = step.last_entry() == before.last_entry ? Position{} : step.last_entry();
@@ -32,6 +47,37 @@ void Invariants::track_request(const Step& step, Before& before) const {
   }
 }
 
+/// A lease rests on followers that grant no vote for an election timeout after a heartbeat.
+void Invariants::check_lease(const Step& step, Before& before) {
+  const Raft& raft = step.raft;
+  Lease& lease = before.lease;
+  const auto* request = step.received<RequestVote>();
+  const bool has_voted = request != nullptr && raft.voted_for() == step.sender() &&
+                         (raft.current_term() != before.term || before.voted_for != step.sender());
+  if (has_voted && !request->transfer && step.now < lease.votes_from) {
+    report(Rule::read_index, step,
+           "voted for " + label(step.sender()) + " while a leader's lease could still be valid");
+  }
+  const auto* append = step.received<AppendEntries>();
+  if (std::holds_alternative<core::Start<Protocol>>(step.input) ||
+      (append != nullptr && append->term >= before.term)) {
+    lease.votes_from = step.now + raft.election_timeout();
+  }
+
+  std::erase_if(lease.rounds, [&](const auto& round) {
+    return round.second + raft.election_timeout() <= step.now;
+  });
+  const auto is_confirmed = [&](std::uint64_t round) {
+    const std::set<core::NodeId> nodes = confirmers(raft.self(), before.confirmed_rounds, round);
+    return is_quorum(before.members, nodes) || is_quorum(raft.members(), nodes);
+  };
+  if (raft.role() != Role::leader) return;
+  if (is_confirmed(before.round + 1)) lease.until = step.now + raft.election_timeout();  // alone
+  for (const auto& [round, sent] : lease.rounds) {
+    if (is_confirmed(round)) lease.until = std::max(lease.until, sent + raft.election_timeout());
+  }
+}
+
 void Invariants::check_responses(const Step& step, Before& before) {
   while (before.checked_replies < step.ready.replies.size()) {
     const auto& reply = step.ready.replies[before.checked_replies++];
@@ -39,8 +85,15 @@ void Invariants::check_responses(const Step& step, Before& before) {
   }
   while (before.checked_messages < step.ready.messages.size()) {
     const auto& sent = step.ready.messages[before.checked_messages++];
-    if (const auto* append = std::get_if<AppendEntries>(&sent.message))
+    if (const auto* append = std::get_if<AppendEntries>(&sent.message)) {
+      if (config_.lease_reads && append->round > before.round) {
+        before.lease.rounds.emplace(append->round, step.now);
+      }
       before.round = append->round;
+    }
+    if (const auto* order = std::get_if<TimeoutNow>(&sent.message)) {
+      before.lease.released = order->term;
+    }
     if (const auto* reply = std::get_if<Forwarded>(&sent.message)) {
       check_response(step, before, {sent.to, reply->id.incarnation, reply->id.number},
                      reply->result);
@@ -90,18 +143,25 @@ void Invariants::check_read(const Step& step, const Before& before, const Reques
            "answered a read at " + index_label(raft.last_applied()) + ", but " +
                index_label(request.committed) + " was committed before the read arrived");
   }
-  std::set<core::NodeId> confirmed = {raft.self()};
-  for (const auto& [node, round] : before.confirmed_rounds) {
-    if (round > request.round) confirmed.insert(node);
-  }
+  const std::set<core::NodeId> confirmed =
+      confirmers(raft.self(), before.confirmed_rounds, request.round + 1);
   // The same step may append a configuration, before or after it serves the read.
   if (is_quorum(before.members, confirmed) || is_quorum(raft.members(), confirmed)) return;
   ++lease_reads_;
-  if (config_.lease_reads) return;
-  report(Rule::read_index, step,
-         "answered a read with lease reads off, when only " +
-             sim::node_list({confirmed.begin(), confirmed.end()}) +
-             " had confirmed its leadership since the read arrived");
+  if (!config_.lease_reads) {
+    report(Rule::read_index, step,
+           "answered a read with lease reads off, when only " +
+               sim::node_list({confirmed.begin(), confirmed.end()}) +
+               " had confirmed its leadership since the read arrived");
+  } else if (before.lease.released == raft.current_term()) {
+    report(Rule::read_index, step,
+           "answered a read by its lease after it had sent TimeoutNow, which can start an "
+           "election at any later time");
+  } else if (step.now >= before.lease.until) {
+    report(Rule::read_index, step,
+           "answered a read by its lease, but no majority had confirmed a heartbeat from the "
+           "last election timeout");
+  }
 }
 
 }  // namespace raft

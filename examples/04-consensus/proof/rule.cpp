@@ -131,8 +131,9 @@ constexpr auto all_rules = std::to_array<NamedRule>({
       readme_page, "How it works"}},
     {"read-is-confirmed",
      {"ReadIndex",
-      "Unless lease reads are on, a leader answers a read only after a majority has replied to a "
-      "heartbeat sent after the read arrived.",
+      "A leader answers a read only after a majority has replied to a heartbeat sent after the "
+      "read arrived. With lease reads, one from the last election timeout is enough, provided "
+      "that followers grant no vote in that time and the leader has not sent TimeoutNow.",
       machine_page, "Linearizable reads"}},
     {"answered-as-due",
      {"Truthful Responses",

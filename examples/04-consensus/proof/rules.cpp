@@ -7,6 +7,23 @@
 
 namespace raft {
 
+namespace {
+
+/// Whether the disk has that vote, or a later term, which makes it obsolete.
+bool covers_vote(const core::Recovered<Protocol>& disk, Term term, core::NodeId candidate) {
+  const auto covers = [&](const Record& record) {
+    const auto* saved = std::get_if<TermAndVote>(&record);
+    return saved != nullptr && (saved->current_term > term ||
+                                (saved->current_term == term && saved->voted_for == candidate));
+  };
+  return std::ranges::any_of(disk.snapshot, covers) ||
+         std::ranges::any_of(disk.log, [&](const core::Write<Protocol>& write) {
+           return std::ranges::any_of(write.records, covers);
+         });
+}
+
+}  // namespace
+
 void Rules::report(Rule rule, const std::string& what) {
   Group group = Group::election;
   if (rule >= Rule::leader_append_only) group = Group::log;
@@ -42,6 +59,14 @@ void Rules::on_input(core::NodeId node, const core::Input<Protocol>& input) {
   if (const auto* start = std::get_if<core::Start<Protocol>>(&input)) {
     self.process = {};
     self.term_before_restart = self.term;
+    if (!self.votes.empty() && !has_lost_data(node)) {
+      const auto& [term, candidate] = *self.votes.rbegin();
+      if (!covers_vote(start->recovered, term, candidate)) {
+        report(Rule::persistent_state, label(node) + " voted for " + label(candidate) + " in " +
+                                           label(term) + ", but restarted with a disk that no " +
+                                           "longer has that vote");
+      }
+    }
     on_durable(node, start->recovered.snapshot);
     for (const auto& write : start->recovered.log) on_durable(node, write.records);
   } else if (const auto* persisted = std::get_if<core::Persisted>(&input)) {

@@ -263,6 +263,21 @@ TEST_F(RaftRulesByHand, LeaderCompleteness) {
             "committed in term 1");
 }
 
+TEST_F(RaftRulesByHand, CatchASnapshotThatDropsTheVote) {
+  core::Start<Protocol> start;
+  start.recovered.snapshot = {TermAndVote{{1}, {1}}};
+  rules_.on_input({2}, start);
+  send(1, 2, RequestVote{{1}, 0, {}});
+  send(2, 1, Voted{{1}, true});
+  rules_.on_input({2}, start);
+  send(2, 1, Stale{{1}});
+  EXPECT_EQ(last_, "");
+  start.recovered.snapshot = {TermAndVote{{1}, {}}};
+  rules_.on_input({2}, start);
+  send(2, 1, Stale{{1}});
+  EXPECT_TRUE(last_.starts_with("Persistent State: node 2 voted for node 1 in term 1")) << last_;
+}
+
 TEST_F(RaftRulesByHand, PersistentState) {
   send(1, 2, Stale{{2}});
   rules_.on_input({1}, core::Start<Protocol>{});

@@ -111,8 +111,9 @@ std::optional<std::string> Disks::difference(std::span<const core::NodeId> nodes
     const core::NodeId next = nodes[(i + 1) % nodes.size()];
     const Entry* newer = newer_in(disks_.at(nodes[i]), next);
     if (newer == nullptr || is_lost(nodes[i]) || is_lost(next)) continue;
+    const Version older = entry(next, newer->key).version;
     return label(nodes[i]) + " has " + label(newer->key, newer->version) + ", but " + label(next) +
-           " has " + to_text(entry(next, newer->key).version);
+           (older == Version{} ? " lacks that key" : " has " + to_text(older));
   }
   return {};
 }

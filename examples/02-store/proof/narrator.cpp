@@ -82,9 +82,9 @@ void Narrator::on_receive(core::NodeId node, core::NodeId from, const Message& m
 
 void Narrator::on_output(core::Instant at, core::NodeId node, const core::Ready<Protocol>& ready) {
   now_ = at;
-  if (disks_.on_output(node, ready)) add(node, "dropped its cluster ID, as --new-cluster does");
+  if (disks_.on_output(node, ready)) add(node, "dropped the cluster ID, as --new-cluster does");
   for (const auto& write : ready.writes) {
-    if (write.kind == core::WriteKind::commit) add(node, "replaced its log with a snapshot");
+    if (write.kind == core::WriteKind::commit) add(node, "replaced the log with a snapshot");
   }
   for (const auto& sent : ready.messages) on_send(node, sent.to, sent.message);
   for (const auto& reply : ready.replies) on_reply(node, reply);
@@ -119,7 +119,7 @@ void Narrator::on_heartbeat(core::NodeId node, const Heartbeat& heartbeat) {
   const Belief before =
       std::exchange(beliefs_[node], {heartbeat.epoch, heartbeat.leader, heartbeat.disk_fault});
   if (heartbeat.disk_fault != before.disk_fault) {
-    add(node, "reported its disk as " + label(heartbeat.disk_fault));
+    add(node, "reported the disk as " + label(heartbeat.disk_fault));
   }
   const bool led = before.leader == node;
   if (heartbeat.leader == node && (!led || before.epoch != heartbeat.epoch)) {

@@ -105,7 +105,7 @@ void stall_the_leader(Scenario& s) {
   s.wait(Scenario::heartbeat);
   s.ask(1, put_photo("peak.jpg"), "written");
   s.note("node 3's disk completed its overdue writes");
-  s.sync(3);
+  s.sync(3, core::Lane::control);
   s.wait(Scenario::heartbeat);
   s.expect_disk(3, "stalled");
   s.resume_disk(3);
@@ -125,7 +125,7 @@ void make_slow_progress(Scenario& s) {
     s.request(3, put_photo("lake.jpg"));
     s.request(3, put_photo("peak.jpg"));
     s.wait(Scenario::heartbeat);
-    s.sync(3, 1);
+    s.sync(3, core::Lane::control, 1);
     s.expect_disk(3, "healthy");
   }
 }

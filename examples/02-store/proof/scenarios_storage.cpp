@@ -210,6 +210,25 @@ void compact(Scenario& s, std::uint32_t snapshot_bytes, std::uint32_t chunk_byte
   s.expect("the number of entries in a snapshot's largest chunk", largest, per_chunk);
 }
 
+/// The log and the snapshot are written independently. A snapshot of two chunks begins while a
+/// write to its first key is pending, and gets `syncs` ahead of that write.
+void race_a_snapshot(Scenario& s, std::uint32_t syncs, bool completes_write) {
+  s.config().snapshot_bytes = 2 * entry_bytes;
+  s.config().max_piece_bytes = entry_bytes;
+  s.launch();
+  write_entry(s, 1, 0);
+  write_entry(s, 1, 1);
+  s.stall_disk(1);
+  s.request(1, sized_put(1));
+  s.request(1, sized_put(0));
+  s.sync(1, core::Lane::control, 1);
+  s.note("node 1's disk completed " + std::to_string(syncs) + " snapshot writes ahead of its log");
+  for (std::uint32_t i = 0; i < syncs; ++i) s.sync(1, core::Lane::bulk, 1);
+  if (completes_write) s.resume_disk(1);
+  s.restart_all(false);
+  write_entry(s, 1, 0);
+}
+
 void keep_the_epoch(Scenario& s) {
   s.config().snapshot_bytes = 1;
   s.launch();
@@ -225,7 +244,7 @@ void compact_on_a_full_disk(Scenario& s, std::uint32_t snapshot_bytes, std::uint
   s.stall_disk(1);
   s.request(1, sized_put(0));
   s.set_disk_full(1, true);
-  s.sync(1);
+  s.sync(1, core::Lane::control);
   s.resume_disk(1);
   s.expect("the number of entries in the log", log_bytes_on(s) / entry_bytes, entries);
 }
@@ -248,19 +267,28 @@ Topic anti_entropy_topic() {
 }
 
 Topic snapshots_topic() {
-  return {"snapshots",
-          "A snapshot, written in bounded chunks, replaces the log once that is --snapshot-bytes "
-          "longer than the stored entries.",
-          "How it works",
-          {{"500 bytes are stored, with --snapshot-bytes 1000", 1,
-            [](Scenario& s) { compact(s, 1'000, 200, 2); }},
-           {"500 bytes are stored, with --snapshot-bytes 1001", 1,
-            [](Scenario& s) { compact(s, 1'001, 201, 3); }},
-           {"a snapshot replaces a vote", 1, keep_the_epoch},
-           {"a full disk has space for a small snapshot", 1,
-            [](Scenario& s) { compact_on_a_full_disk(s, entry_bytes, 0); }},
-           {"a full disk has no space for a large snapshot", 1,
-            [](Scenario& s) { compact_on_a_full_disk(s, entry_bytes - 1, 2); }}}};
+  Topic topic = {
+      "snapshots",
+      "A snapshot, written in bounded chunks, replaces the log once that is --snapshot-bytes "
+      "longer than the stored entries.",
+      "How it works",
+      {{"500 bytes are stored, with --snapshot-bytes 1000", 1,
+        [](Scenario& s) { compact(s, 1'000, 200, 2); }},
+       {"500 bytes are stored, with --snapshot-bytes 1001", 1,
+        [](Scenario& s) { compact(s, 1'001, 201, 3); }},
+       {"a snapshot replaces a vote", 1, keep_the_epoch},
+       {"a full disk has space for a small snapshot", 1,
+        [](Scenario& s) { compact_on_a_full_disk(s, entry_bytes, 0); }},
+       {"a full disk has no space for a large snapshot", 1,
+        [](Scenario& s) { compact_on_a_full_disk(s, entry_bytes - 1, 2); }}}};
+  constexpr std::uint32_t snapshot_writes = 6;  // begin, cluster, epoch, two entries, commit
+  for (std::uint32_t syncs = 0; syncs <= snapshot_writes; ++syncs) {
+    topic.cases.push_back({"a write completes during a snapshot", 1,
+                           [syncs](Scenario& s) { race_a_snapshot(s, syncs, true); }});
+    topic.cases.push_back({"a crash interrupts a snapshot", 1,
+                           [syncs](Scenario& s) { race_a_snapshot(s, syncs, false); }});
+  }
+  return topic;
 }
 
 }  // namespace store

@@ -71,8 +71,8 @@ void ScriptedCluster::carry_out(Id node, const core::Ready<Protocol>& ready) {
   for (const auto& write : ready.writes) {
     trace(node, "writes", sim::to_brief_text(write));
     history_.writes.push_back(write);
-    host.unsynced.push_back(write);
-    if (!host.is_stalled) complete_writes(node, 1);
+    host.unsynced[write.lane].push_back(write);
+    if (!host.is_stalled) complete_writes(node, write.lane, 1);
   }
   for (const auto& sent : ready.messages) {
     trace(node, "sends", sim::to_brief_text(sent));
@@ -90,16 +90,17 @@ void ScriptedCluster::carry_out(Id node, const core::Ready<Protocol>& ready) {
   }
 }
 
-void ScriptedCluster::complete_writes(Id node, std::size_t writes) {
+void ScriptedCluster::complete_writes(Id node, core::Lane lane, std::size_t writes) {
   Host& host = hosts_[node];
   core::Recovered<Protocol>& contents = host.disk.contents;
   std::vector<Record>& snapshot = host.disk.next_snapshot;
-  std::map<core::Lane, core::WriteSeq> completed;
-  for (; writes > 0 && !host.unsynced.empty(); --writes, host.unsynced.pop_front()) {
-    const core::Write<Protocol>& write = host.unsynced.front();
-    completed[write.lane] = write.seq;
-    if (write.lane == core::Lane::control) {
-      contents.log.push_back(write);
+  std::deque<core::Write<Protocol>>& unsynced = host.unsynced[lane];
+  std::optional<core::WriteSeq> completed;
+  for (; writes > 0 && !unsynced.empty(); --writes, unsynced.pop_front()) {
+    const core::Write<Protocol>& write = unsynced.front();
+    completed = write.seq;
+    if (lane == core::Lane::control) {
+      if (write.seq > contents.covered) contents.log.push_back(write);
       contents.last_control = write.seq;
       continue;
     }
@@ -111,7 +112,7 @@ void ScriptedCluster::complete_writes(Id node, std::size_t writes) {
     contents.covered = write.covers;
     std::erase_if(contents.log, [&](const auto& logged) { return logged.seq <= write.covers; });
   }
-  for (const auto& [lane, seq] : completed) pending_.emplace_back(node, core::Persisted{lane, seq});
+  if (completed) pending_.emplace_back(node, core::Persisted{lane, *completed});
 }
 
 core::Receive<Protocol> ScriptedCluster::arrival(const Packet& packet) const {
@@ -200,15 +201,16 @@ void ScriptedCluster::stall_disk(Id node) {
   hosts_[node].is_stalled = true;
 }
 
-void ScriptedCluster::sync(Id node, std::size_t writes) {
-  complete_writes(node, writes);
+void ScriptedCluster::sync(Id node, core::Lane lane, std::size_t writes) {
+  complete_writes(node, lane, writes);
   settle();
 }
 
 void ScriptedCluster::resume_disk(Id node) {
   note(label(core::NodeId{node}) + "'s disk resumed");
   hosts_[node].is_stalled = false;
-  sync(node);
+  complete_writes(node, core::Lane::control, SIZE_MAX);
+  sync(node, core::Lane::bulk);
 }
 
 void ScriptedCluster::set_disk_full(Id node, bool is_full) {

@@ -69,8 +69,8 @@ class ScriptedCluster {
 
   /// The node's writes stay in its page cache, until a crash loses them.
   void stall_disk(Id node);
-  /// Completes the oldest `writes` of a stalled disk.
-  void sync(Id node, std::size_t writes = SIZE_MAX);
+  /// Completes the oldest `writes` in one lane of a stalled disk.
+  void sync(Id node, core::Lane lane, std::size_t writes = SIZE_MAX);
   void resume_disk(Id node);
   void set_disk_full(Id node, bool is_full);
 
@@ -105,7 +105,7 @@ class ScriptedCluster {
     core::Door door;
     Disk disk;
     Disk backup;
-    std::deque<core::Write<Protocol>> unsynced;
+    std::map<core::Lane, std::deque<core::Write<Protocol>>> unsynced;
     bool is_stalled = false;
   };
 
@@ -123,7 +123,7 @@ class ScriptedCluster {
 
  private:
   bool is_exhausted() const;
-  void complete_writes(Id node, std::size_t writes);
+  void complete_writes(Id node, core::Lane lane, std::size_t writes);
   core::Receive<Protocol> arrival(const Packet& packet) const;
   void step(Id node, core::Input<Protocol> input);
   void carry_out(Id node, const core::Ready<Protocol>& ready);

@@ -8,7 +8,7 @@
   // The exercises that exist in all three languages. A browser test compares this with exercises/.
   const TRANSLATED = ['log', 'thumbnail', 'fourth-node', 'six-cases', 'comes-back', 'two-answers', 'two-clocks',
     'hand-out', 'worker-dies', 'late-worker', 'retry', 'two-leaders', 'raft', 'lost-change',
-    'reconnect', 'broadcast', 'history', 'slow-line',
+    'reconnect', 'broadcast', 'history', 'slow-line', 'presence',
     'albums', 'replicate', 'leader-dies', 'split-brain', 'old-answer'];
   const START = /\.\/lab exercise (?:start|reset) ([\w-]+)(?![\w-]|.* --in\b)/g;
 

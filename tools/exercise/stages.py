@@ -48,8 +48,9 @@ def read_stages(table: Table, names: Sequence[str], language: str, root: Path) -
         files = {name: (root / folder / name).read_text("utf-8") for name in names}
         if "step" in one:
             files = {name: steps.up_to(one["step"], text) for name, text in files.items()}
-        if "begins" in one:
-            files = patched(files, starter_diff(root / "exercises" / one["begins"], language))
+        begins = one.get("begins", [])
+        for exercise in [begins] if isinstance(begins, str) else begins:
+            files = patched(files, starter_diff(root / "exercises" / exercise, language))
         found.append(Stage(one["name"], one["title"], tuple(one["keeps"]), one.get("breaks", ""),
                            one.get("seed", -1), folder, files, tuple(one.get("set", []))))
     return tuple(found)

@@ -16,13 +16,15 @@ std::string client_label(sim::ClientId client) {
 }  // namespace
 
 Promises::Promises(const Options& options)
-    : has_resets_(has_resets(options)),
+    : has_history_(options.history != 0),
+      has_resets_(has_resets(options)),
       enforces_limits_(options.enforces_limits != 0),
       max_named_(options.max_named),
       rules_(options) {}
 
 void Promises::report(const std::optional<Violation>& violation) {
-  if (violation) broken(guarantee_of(violation->rule), finding_of(*violation));
+  if (!violation || (violation->rule == Rule::resume && !has_history_)) return;
+  broken(guarantee_of(violation->rule), finding_of(*violation));
 }
 
 // ---- What clients are asked to do ---------------------------------------------------------------

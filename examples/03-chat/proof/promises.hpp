@@ -71,6 +71,7 @@ class Promises final : public sim::Promises<Protocol, ClientProtocol, Guarantee,
   std::optional<Violation> undelivered() const;
   std::optional<Violation> wrong_presence() const;
 
+  bool has_history_;
   bool has_resets_;
   bool enforces_limits_;
   std::uint32_t max_named_;

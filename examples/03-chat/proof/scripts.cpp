@@ -367,6 +367,22 @@ std::vector<sim::Script> basic_scripts(const std::function<bool()>& uses_broker)
   return shared_scripts(script_options(), uses_broker);
 }
 
+std::vector<sim::Script> broadcast_scripts() {
+  Options options = script_options();
+  options.history = 0;
+  const auto script = [&](std::string_view name, void (*play)(ScriptedChat&)) {
+    sim::Script made = script_of(name, play, options, [] { return false; });
+    made.settings = {"history=0"};
+    return made;
+  };
+  return {script("broadcast-late-close", late_close),
+          script("broadcast-two-rooms", two_rooms),
+          script("broadcast-power-failure", power_failure),
+          script("broadcast-join-during-write", join_during_write),
+          script("broadcast-retries", retries),
+          script("broadcast-slow-consumer", slow_consumer)};
+}
+
 std::vector<sim::Script> all_scripts() {
   const auto always = [] { return true; };
   Options options = script_options();

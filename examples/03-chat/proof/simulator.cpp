@@ -106,7 +106,9 @@ sim::Program Definition::simulator(std::uint32_t checked, std::string flags) {
     if (!uses_broker()) settings.insert(settings.begin(), {"servers", "1"});
     return sim::draw_plan<AnySystem>(seed, settings);
   };
-  return sim::with_scripts(program, basic_scripts(uses_broker));
+  // Without --set, the basic scripts take over the seeds of the broadcast scripts.
+  return sim::with_scripts(sim::with_scripts(program, broadcast_scripts()),
+                           basic_scripts(uses_broker));
 }
 
 sim::Program full_simulator() {

@@ -32,6 +32,7 @@ struct Options {
   std::uint32_t power_cuts = 0;     // the same
   std::uint32_t read_percent = 0;   // of the work
   std::uint32_t late_messages = 0;  // 1: see sim::Cluster
+  std::uint32_t history = 1;        // 0: a join may skip the messages that were posted before it
 
   // Only the shipped core supports the rest.
   std::uint32_t lost_disks = 0;       // 1: any node may lose its disk
@@ -72,7 +73,8 @@ constexpr auto describe(wire::Type<Options>) {
                            wire::field<24>("max_says_a_second", &Options::max_says_a_second),
                            wire::field<25>("max_named", &Options::max_named),
                            wire::field<26>("max_joined", &Options::max_joined),
-                           wire::field<27>("max_rooms", &Options::max_rooms));
+                           wire::field<27>("max_rooms", &Options::max_rooms),
+                           wire::field<28>("history", &Options::history));
 }
 
 /// Whether an operator may replace a room's history, which reuses its numbers in a new log.

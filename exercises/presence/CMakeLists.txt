@@ -1,0 +1,1 @@
+lab_harness(presence SOLUTION exercises/presence/solution)

@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "commands.hpp"
-#include "core/digest.hpp"
 #include "core/overloaded.hpp"
 
 namespace chat {
@@ -152,19 +151,6 @@ void Client::on_event(const Event& event, ClientReady& ready) {
   if (!visit.is_there || message->number <= visit.last) return;
   visit.last = message->number;
   ready.outcomes.push_back({*message, {}});
-}
-
-std::uint64_t Client::digest() const {
-  core::Digest digest;
-  digest.add(prng_.state()).add(std::uint64_t{is_first_sent_});
-  attempts_.add_to(digest);
-  for (const auto& [room, visit] : visits_) {
-    digest.add(room).add(std::uint64_t{visit.wanted}).add(std::uint64_t{visit.is_there});
-    digest.add(std::uint64_t{visit.log.value_or(0)}).add(visit.last);
-  }
-  for (const Say& say : says_) digest.add(say.room).add(say.id).add(say.seen).add(say.text);
-  if (read_) digest.add(read_->room).add(read_->before.value_or(0));
-  return digest.value();
 }
 
 }  // namespace chat

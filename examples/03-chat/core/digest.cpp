@@ -1,5 +1,6 @@
-// The fingerprints of a broker's and a server's whole state.
+// Digests of the whole state of a broker, a server and a client.
 #include "core/digest.hpp"
+#include "client.hpp"
 #include "messages_wire.hpp"
 #include "presence.hpp"
 #include "rooms.hpp"
@@ -66,6 +67,19 @@ void Sessions::add_to(core::Digest& digest) const {
     digest.add(number).add(question.caller.session).add(question.caller.request);
     digest.add(wire::encode(question.forward)).add(question.asked_at).add(question.deadline);
   }
+}
+
+std::uint64_t Client::digest() const {
+  core::Digest digest;
+  digest.add(prng_.state()).add(std::uint64_t{is_first_sent_});
+  attempts_.add_to(digest);
+  for (const auto& [room, visit] : visits_) {
+    digest.add(room).add(std::uint64_t{visit.wanted}).add(std::uint64_t{visit.is_there});
+    digest.add(std::uint64_t{visit.log.value_or(0)}).add(visit.last);
+  }
+  for (const Say& say : says_) digest.add(say.room).add(say.id).add(say.seen).add(say.text);
+  if (read_) digest.add(read_->room).add(read_->before.value_or(0));
+  return digest.value();
 }
 
 }  // namespace chat

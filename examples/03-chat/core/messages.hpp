@@ -28,6 +28,8 @@ namespace chat {
 /// A room counts its messages: 1, 2, 3 and so on, without a gap.
 using Number = std::uint32_t;
 inline constexpr Number last_number = UINT32_MAX;
+/// Of one room. It stays well below last_number, so that adding to a number cannot overflow.
+inline constexpr Number max_messages = 4'000'000'000;
 
 /// Identifies a room's history. It changes whenever numbers may be reused: the broker has a new or
 /// restored disk, or the room was deleted.

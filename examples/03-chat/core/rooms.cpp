@@ -100,7 +100,7 @@ std::optional<Result> Rooms::answer_to(const Say& say) const {
     if (say.seen < room.history.first() - 1) return Unknown{say.room, say.id};
   }
   const auto refused = [&](Refusal reason) { return Refused{say.room, say.id, reason}; };
-  const bool is_over = found != rooms_.end() && found->second.last_given == last_number;
+  const bool is_over = found != rooms_.end() && found->second.last_given >= max_messages;
   if (is_over) return refused(Refusal::room_full);
   if (!has_space_) return refused(Refusal::no_space);
   if (journal_.held().size() >= config_.max_waiting) return refused(Refusal::too_busy);

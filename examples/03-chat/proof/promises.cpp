@@ -7,13 +7,9 @@
 
 namespace chat {
 
-namespace {
-
 std::string client_label(sim::ClientId client) {
   return name_of(client) + " (client " + std::to_string(client.value) + ")";
 }
-
-}  // namespace
 
 Promises::Promises(const Options& options)
     : has_history_(options.history != 0),
@@ -60,7 +56,11 @@ void Promises::on_outcome(sim::ClientId client, const Heard& heard) {
             if (!has_resets_) see(said.room, 0, said.number, said.id);
             fresh_.erase({client, heard.text});
           },
-          [&](const Page&) { ++pages_; }, [](const auto&) {},  // the program may try again
+          [&](const Refused& refused) {
+            const bool is_for_room = refused.id.empty() && refused.reason == Refusal::invalid;
+            if (is_for_room) views_[client].erase(refused.room);
+          },
+          [&](const Page&) { ++pages_; }, [](const Unknown&) {},  // the program may try again
       },
       heard.told);
 }

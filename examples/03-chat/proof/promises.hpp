@@ -35,6 +35,9 @@ inline constexpr std::array<sim::Promise, 6> all_promises = {{
 
 struct Options;
 
+/// "member-1 (client 4)"
+std::string client_label(sim::ClientId client);
+
 class Promises final : public sim::Promises<Protocol, ClientProtocol, Guarantee, all_promises> {
  public:
   explicit Promises(const Options& options);
@@ -89,8 +92,5 @@ class Promises final : public sim::Promises<Protocol, ClientProtocol, Guarantee,
   std::uint64_t snapshots_ = 0;
   std::uint64_t resets_ = 0;
 };
-
-template <class C>
-using Checker = sim::FromOutside<C, Client, Promises>;
 
 }  // namespace chat

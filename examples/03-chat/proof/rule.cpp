@@ -11,7 +11,7 @@ constexpr std::string_view basics = "src/real-time/02-chat-basics.md";
 constexpr std::string_view pub_sub = "src/real-time/03-pub-sub.md";
 constexpr std::string_view ordering = "src/real-time/04-message-ordering.md";
 
-constexpr std::array<sim::RuleText, 17> texts = {{
+constexpr std::array<sim::RuleText, 20> texts = {{
     {"Deduplication", "A retry with a known ID gets the original number, and is not stored again.",
      basics, "Broadcast"},
     {"Message Integrity", "A message keeps the room, sender and text with which it was posted.",
@@ -25,6 +25,13 @@ constexpr std::array<sim::RuleText, 17> texts = {{
     {"Truthful Responses",
      "A response matches its request, and a request is rejected only for a reason that applies.",
      basics, "The message format"},
+    {"Client Protocol",
+     "A client reports one outcome for each post, retries temporary errors, and never raises "
+     "`seen` in a retry.",
+     basics, "The message format"},
+    {"Bounded Resources",
+     "Batches, traffic and disk usage stay within the configured sizes and intervals.", pub_sub,
+     "Topics"},
     {"Limits", "A request that exceeds a configured limit is rejected.", basics,
      "The message format"},
     {"Total Order", "Within a room, a sequence number identifies the same message for everyone.",
@@ -50,6 +57,8 @@ constexpr std::array<sim::RuleText, 17> texts = {{
     {"Backpressure", "Nothing is pushed to a connection while its send buffer is full.", ordering,
      "Slow consumers"},
     {"No Head-of-Line Blocking", "A slow client delays nobody else.", ordering, "Slow consumers"},
+    {"Prompt Delivery", "A server does not wait for its next heartbeat to do what it can do now.",
+     pub_sub, "Topics"},
     {"Eventual Delivery",
      "Once faults end, every request gets a response and every client gets every message.", pub_sub,
      "Topics"},
@@ -69,7 +78,7 @@ Guarantee guarantee_of(Rule rule) {
   if (rule == Rule::total_order) return Guarantee::same_for_all;
   if (rule <= Rule::fan_out) return Guarantee::nothing_missed;
   if (rule <= Rule::head_of_line) return Guarantee::slow_ones_wait;
-  return rule == Rule::eventual_delivery ? Guarantee::heard_by_all : Guarantee::who_is_there;
+  return rule <= Rule::eventual_delivery ? Guarantee::heard_by_all : Guarantee::who_is_there;
 }
 
 std::string finding_of(const Violation& violation) {

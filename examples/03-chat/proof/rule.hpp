@@ -26,6 +26,8 @@ enum class Rule : std::uint8_t {
   persist_first,
   durability,
   truthful_responses,
+  client_protocol,
+  bounded_resources,
   limits,
   total_order,
   gapless,
@@ -36,6 +38,7 @@ enum class Rule : std::uint8_t {
   fan_out,
   backpressure,
   head_of_line,
+  prompt_delivery,
   eventual_delivery,
   presence,
 };

@@ -2,9 +2,11 @@
 
 #include <algorithm>
 #include <functional>
+#include <numeric>
 
 #include "commands.hpp"
 #include "core/overloaded.hpp"
+#include "history.hpp"
 #include "work.hpp"
 
 namespace chat {
@@ -32,8 +34,9 @@ Rules::Rules(const Options& options)
 /// Hosts send a step's replies before its pushes, whichever the core added first.
 void Rules::on_step(core::NodeId node, const Input& input, const Ready& ready) {
   on_input(node, input);
-  while (checked_.writes < ready.writes.size()) {
-    storage_.on_write(node, ready.writes[checked_.writes++]);
+  while (checked_.writes < ready.writes.size()) on_write(node, ready.writes[checked_.writes++]);
+  while (checked_.messages < ready.messages.size()) {
+    on_send(node, ready.messages[checked_.messages++].message);
   }
   while (checked_.replies < ready.replies.size()) on_reply(ready.replies[checked_.replies++]);
   while (checked_.pushes < ready.pushes.size()) {
@@ -44,6 +47,36 @@ void Rules::on_step(core::NodeId node, const Input& input, const Ready& ready) {
     Connection* closed = open_connection(ready.closes[checked_.closes++]);
     if (closed != nullptr) closed->is_closed = true;
   }
+}
+
+// ---- Batches ------------------------------------------------------------------------------------
+
+void Rules::on_write(core::NodeId node, const core::Write<Protocol>& write) {
+  storage_.on_write(node, write);
+  std::vector<std::uint64_t> sizes;
+  for (const Record& record : write.records) {
+    if (const Message* message = std::get_if<Message>(&record)) sizes.push_back(size_of(*message));
+  }
+  check_batch(node, sizes, config_.piece_bytes);
+}
+
+void Rules::on_send(core::NodeId node, const Letter& letter) {
+  const News* news = std::get_if<News>(&letter);
+  if (news == nullptr) return;
+  std::vector<std::uint64_t> sizes(news->messages.size());
+  std::ranges::transform(news->messages, sizes.begin(), size_of);
+  check_batch(node, sizes, config_.news_bytes);
+}
+
+/// Only the last message may cross the limit.
+void Rules::check_batch(core::NodeId node, const std::vector<std::uint64_t>& sizes,
+                        std::uint32_t limit) {
+  if (!enforces_limits_ || sizes.empty()) return;
+  const std::uint64_t bytes = std::accumulate(sizes.begin(), sizes.end() - 1, std::uint64_t{0});
+  if (bytes < limit) return;
+  report(Rule::bounded_resources, label(node) + " added a message to a batch that had " +
+                                      std::to_string(bytes) + " of " + std::to_string(limit) +
+                                      " bytes");
 }
 
 // ---- Connections --------------------------------------------------------------------------------

@@ -79,11 +79,15 @@ class Rules {
   /// How much of the current turn's Ready has been checked.
   struct Checked {
     std::size_t writes = 0;
+    std::size_t messages = 0;
     std::size_t replies = 0;
     std::size_t pushes = 0;
     std::size_t closes = 0;
   };
 
+  void check_batch(core::NodeId node, const std::vector<std::uint64_t>& sizes, std::uint32_t limit);
+  void on_write(core::NodeId node, const core::Write<Protocol>& write);
+  void on_send(core::NodeId node, const Letter& letter);
   void on_input(core::NodeId node, const Input& input);
   void on_request(core::NodeId node, const core::Request<Protocol>& request);
   Connection* open_connection(core::SessionId session);

@@ -156,7 +156,7 @@ bool Rules::is_justified(const Connection& connection, const Pending& pending,
     case Refusal::no_broker:  // the broker may have stored a message without responding
       return !enforces_limits_ || !std::holds_alternative<Say>(pending.command);
     case Refusal::room_full:
-      return false;
+      return storage_.at_broker(room_of(pending.command)).second >= max_messages;
     case Refusal::no_server:
       return connection.node == core::NodeId{1};
     default:

@@ -63,7 +63,7 @@ Mistake on_pushed(const std::function<void(E&, std::vector<core::SessionId>&)>& 
 
 /// The explanation of the first script that fails.
 std::string explained(const Mistake& mistake) {
-  constexpr std::uint64_t scripts = 17;
+  constexpr std::uint64_t scripts = 22;
   constexpr std::uint32_t max_seconds = 120;
   MistakenChat::mistake() = mistake;
   sys::use_class<Definition, MistakenChat>();

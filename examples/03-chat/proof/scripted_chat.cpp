@@ -1,5 +1,6 @@
 #include "scripted_chat.hpp"
 
+#include <algorithm>
 #include <chrono>
 #include <utility>
 
@@ -12,6 +13,7 @@ namespace chat {
 namespace {
 
 constexpr std::uint32_t tick_ms = 10;
+constexpr std::uint64_t max_steps = 50'000;
 
 }  // namespace
 
@@ -22,10 +24,9 @@ ScriptedChat::ScriptedChat(const Options& options, sim::Transcript* transcript)
 
 // ---- Running the nodes --------------------------------------------------------------------------
 
-/// The limit ends an endless exchange of messages, which the random seeds report.
+/// The limit ends an endless exchange of messages. For other cores, the random seeds report that.
 bool ScriptedChat::is_over() const {
-  constexpr std::uint64_t max_steps = 50'000;
-  return !promises_.noted().empty() || steps_ >= max_steps;
+  return !promises_.noted().empty() || broken_invariant_ || steps_ >= max_steps;
 }
 
 void ScriptedChat::note(const std::string& sentence) {
@@ -42,6 +43,9 @@ void ScriptedChat::trace(core::NodeId node, std::string_view does, const std::st
 void ScriptedChat::step(core::NodeId node, const Input& input) {
   Host& host = hosts_.at(node);
   if (is_over() || !host.core) return;
+  if (options_.enforces_limits != 0) {
+    expect(steps_ + 1 < max_steps, Rule::bounded_resources, label(node) + " never came to rest");
+  }
   ++steps_;
   Ready ready;
   trace(node, "takes", sim::to_text(input, 60));
@@ -53,6 +57,7 @@ void ScriptedChat::step(core::NodeId node, const Input& input) {
   for (const auto& write : ready.writes) {
     trace(node, "writes", sim::to_text(write, 60));
     host.unsynced.push_back(write);
+    if (write.kind == core::WriteKind::commit) ++snapshots_;
   }
   for (const auto& message : ready.messages) {
     trace(node, "sends", sim::to_text(message, 60));
@@ -68,6 +73,8 @@ void ScriptedChat::step(core::NodeId node, const Input& input) {
     on_push(push);
   }
   for (const core::SessionId session : ready.closes) on_close(node, session);
+  const core::Violation broken = host.core->check_invariants(true);
+  if (broken && !is_over()) broken_invariant_ = {"invariants", label(node) + ": " + *broken};
 }
 
 void ScriptedChat::on_reply(const core::Reply<Protocol>& reply) {
@@ -139,7 +146,8 @@ bool ScriptedChat::deliver_one() {
   const Packet packet = std::move(in_flight_.front());
   in_flight_.pop_front();
   if (partitioned_ != packet.from && partitioned_ != packet.to && hosts_.contains(packet.to)) {
-    step(packet.to, core::Receive<Protocol>{packet.from, packet.letter});
+    const core::Badge badge{{packet.from.value}, {}};
+    step(packet.to, core::Receive<Protocol>{packet.from, packet.letter, badge});
   }
   return true;
 }
@@ -160,9 +168,35 @@ void ScriptedChat::wait(std::uint32_t ms) {
   }
 }
 
-void ScriptedChat::settle() {
-  wait();
+void ScriptedChat::settle(std::uint32_t ms) {
+  wait(ms);
   if (!is_over()) promises_.check_settled();
+}
+
+// ---- Resources ----------------------------------------------------------------------------------
+
+std::vector<Letter> ScriptedChat::take_traffic() {
+  std::vector<Letter> letters;
+  for (; taken_ < sent_.size(); ++taken_) letters.push_back(sent_[taken_].letter);
+  return letters;
+}
+
+std::uint64_t ScriptedChat::messages_on_disk() const {
+  const auto is_message = [](const Record& one) { return std::holds_alternative<Message>(one); };
+  const core::Recovered<Protocol>& disk = hosts_.at(broker).disk;
+  auto messages = std::ranges::count_if(disk.snapshot, is_message);
+  for (const auto& write : disk.log) messages += std::ranges::count_if(write.records, is_message);
+  return static_cast<std::uint64_t>(messages);
+}
+
+void ScriptedChat::expect(bool holds, Rule rule, const std::string& otherwise) {
+  if (!holds && !is_over()) promises_.report(Violation{rule, otherwise});
+}
+
+void ScriptedChat::expect_at_most(std::uint64_t count, std::uint64_t limit,
+                                  const std::string& what) {
+  expect(count <= limit, Rule::bounded_resources,
+         std::to_string(count) + " " + what + ", but the limit is " + std::to_string(limit));
 }
 
 // ---- Clients ------------------------------------------------------------------------------------
@@ -196,13 +230,12 @@ void ScriptedChat::post(const Member& member, int count, const std::string& room
 }
 
 void ScriptedChat::request(const Member& member, const Command& command) {
-  constexpr int max_ticks = 30;
   response_.reset();
   if (!names_.contains(member.session)) return;
   pending_[{++requests_}] = member.session;
   step(member.node, core::Request<Protocol>{member.session, {requests_}, command});
   run();
-  for (int tick = 0; tick < max_ticks && !response_; ++tick) wait(tick_ms);
+  for (std::uint32_t ms = 0; ms < response_ms && !response_; ms += tick_ms) wait(tick_ms);
 }
 
 void ScriptedChat::expect_rejection(const Member& member, const Command& command, Refusal reason) {
@@ -265,6 +298,15 @@ void ScriptedChat::restart_all() {
   for (const auto& [node, host] : hosts_) start(node);
 }
 
+void ScriptedChat::restart_broker_with(const Message& message) {
+  crash(broker);
+  note("the broker's disk was given " + label(message.room, message.number));
+  Host& host = hosts_.at(broker);
+  const core::WriteSeq next{host.disk.last_control.value + 1};
+  persist(host, {core::Lane::control, next, core::WriteKind::log, {}, {message}});
+  start(broker);
+}
+
 void ScriptedChat::restore() {
   crash(broker);
   note("the broker's disk was restored from a backup");
@@ -297,6 +339,7 @@ void ScriptedChat::set_disk_full(bool is_full) {
 sim::ScriptedRun ScriptedChat::result() const {
   sim::RunResult result;
   result.noted.assign(promises_.noted().begin(), promises_.noted().end());
+  if (broken_invariant_) result.noted.push_back(*broken_invariant_);
   result.events = steps_;
   result.simulated = time_.time_since_epoch();
   result.hash = hash_.value();

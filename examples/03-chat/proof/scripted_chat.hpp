@@ -30,6 +30,7 @@ class ScriptedChat {
   static constexpr core::NodeId broker{1};
   static constexpr core::NodeId first_server{2};
   static constexpr const char* darkroom = "darkroom";
+  static constexpr std::uint32_t response_ms = 300;  // how long a request waits
 
   /// `transcript` may be null.
   ScriptedChat(const Options& options, sim::Transcript* transcript);
@@ -50,6 +51,9 @@ class ScriptedChat {
   void expect_no_pending_requests();
   /// Nobody joins or leaves from now on, so no user list may change.
   void expect_steady_presence() { is_presence_steady_ = true; }
+  /// To the latest request.
+  const std::optional<Result>& response() const { return response_; }
+  bool is_open(const Member& member) const { return names_.contains(member.session); }
   void close(const Member& member);
   void set_slow(const Member& member, bool is_slow);
   /// From now on the server may end this connection.
@@ -62,6 +66,8 @@ class ScriptedChat {
   void crash(core::NodeId node);
   void start(core::NodeId node);
   void restart_all();
+  /// Appends the message to the broker's log while it is down.
+  void restart_broker_with(const Message& message);
   void back_up() { backup_ = hosts_.at(broker).disk; }
   void restore();
   void partition(core::NodeId node);
@@ -73,7 +79,15 @@ class ScriptedChat {
   /// Lets time pass, by default for longer than any timeout but the broker's.
   void wait(std::uint32_t ms = 1'500);
   /// Waits, and then checks that all clients are up to date.
-  void settle();
+  void settle(std::uint32_t ms = 1'500);
+
+  /// What the nodes have sent each other since the last call.
+  std::vector<Letter> take_traffic();
+  /// In the broker's snapshot and log together.
+  std::uint64_t messages_on_disk() const;
+  std::uint64_t snapshots() const { return snapshots_; }
+  void expect(bool holds, Rule rule, const std::string& otherwise);
+  void expect_at_most(std::uint64_t count, std::uint64_t limit, const std::string& what);
 
   sim::ScriptedRun result() const;
 
@@ -128,6 +142,9 @@ class ScriptedChat {
   std::uint64_t requests_ = 0;
   std::uint64_t drafts_ = 0;
   std::uint64_t steps_ = 0;
+  std::uint64_t snapshots_ = 0;
+  std::size_t taken_ = 0;  // of sent_
+  std::optional<sim::Finding> broken_invariant_;
   core::Digest hash_;
 };
 

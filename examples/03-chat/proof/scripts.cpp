@@ -2,6 +2,7 @@
 
 #include <string>
 
+#include "resource_scripts.hpp"
 #include "scripted_chat.hpp"
 
 namespace chat {
@@ -67,7 +68,12 @@ void retries(ScriptedChat& chat) {
   chat.resume_disks();
   chat.settle();
   chat.restart_all();
-  chat.request(chat.enter("Pat", first_server, 4), second);
+  const Member restarted = chat.enter("Pat", first_server, 4);
+  chat.request(restarted, second);
+  chat.settle();
+  const Say newest = chat.draft();
+  chat.request(restarted, newest);
+  chat.request(restarted, newest);
   chat.settle();
 }
 
@@ -262,12 +268,15 @@ void broker_outage(ScriptedChat& chat) {
   chat.allow_closing(pat);
   chat.allow_closing(bob);
   chat.post(pat);
-  chat.join(bob, alps);
   const Member reader = chat.connect("Bob", chat.second_server());
   chat.allow_closing(reader);
   chat.request(reader, Read{darkroom, {}});
+  chat.join(bob, alps);
   chat.wait(default_broker_timeout_ms);
   chat.expect_no_pending_requests();
+  const Result timeout = Refused{alps, {}, Refusal::no_broker};
+  chat.expect(chat.response() == timeout && !chat.is_open(bob), Rule::truthful_responses,
+              "Bob's join timed out, but he was not rejected with no_broker and disconnected");
   chat.start(ScriptedChat::broker);
   chat.post(ann);
   chat.settle();
@@ -292,15 +301,29 @@ void deleted_room(ScriptedChat& chat) {
   const Member ann = chat.connect("Ann", chat.second_server());
   chat.join(ann, alps);
   chat.post(ann, 1, alps);
-  chat.post(pat, 2);
+  chat.post(pat, 9);  // so that a snapshot begins the room at message 2
+  chat.crash(ScriptedChat::broker);
+  chat.start(ScriptedChat::broker);
   chat.allow_closing(pat);
-  chat.request(chat.connect("an operator", ScriptedChat::broker), Leave{darkroom, true});
+  const Member admin = chat.connect("an operator", ScriptedChat::broker);
+  chat.pause_disks();
+  chat.request(admin, Leave{darkroom, true});
+  chat.expect_rejection(admin, Leave{darkroom, true}, Refusal::too_busy);
+  chat.resume_disks();
   chat.settle();
+  chat.expect_at_most(chat.messages_on_disk(), 1, "messages on disk after deleting darkroom");
   chat.post(chat.enter("Bob", chat.second_server()), 3);
   chat.enter("Pat", first_server, 2);
   chat.settle();
   chat.restart_all();
-  chat.post(chat.enter("Bob", first_server, 3));
+  const Member bob = chat.enter("Bob", first_server, 3);
+  chat.back_up();
+  chat.post(bob);
+  chat.settle();
+  chat.allow_closing(bob);
+  chat.restore();
+  chat.settle();
+  chat.enter("Bob", first_server, 4);
   chat.settle();
 }
 
@@ -361,6 +384,20 @@ std::vector<sim::Script> shared_scripts(const Options& options,
           script("dead-server", dead_server)};
 }
 
+std::vector<sim::Script> resource_scripts() {
+  const auto script = [](std::string_view name, void (*play)(ScriptedChat&), Options options) {
+    options.enforces_limits = 1;
+    return script_of(name, play, options, [] { return true; });
+  };
+  return {script("idle-traffic", resources::idle_traffic, {}),
+          script("prompt-delivery", resources::prompt_delivery,
+                 {.report_ms = 1'000, .silence_ms = 10'000, .piece_bytes = 300}),
+          script("overload", resources::overload, {.max_waiting = 2}),
+          script("compaction", resources::compaction,
+                 {.kept_messages = 8, .piece_bytes = 200, .snapshot_bytes = 300}),
+          script("full-room", resources::full_room, {})};
+}
+
 }  // namespace
 
 std::vector<sim::Script> basic_scripts(const std::function<bool()>& uses_broker) {
@@ -401,6 +438,7 @@ std::vector<sim::Script> all_scripts() {
   options.lost_disks = 1;  // so that the checker accepts a reset
   scripts.push_back(script_of("deleted-room", deleted_room, options, always));
   scripts.push_back(script_of("restored-backup", restored_backup, options, always));
+  for (sim::Script& script : resource_scripts()) scripts.push_back(std::move(script));
   return scripts;
 }
 

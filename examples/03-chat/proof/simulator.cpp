@@ -1,9 +1,11 @@
 // The simulator for any core, compiled once.
 #include "simulator.hpp"
 
+#include <map>
 #include <memory>
 #include <utility>
 
+#include "client_rules.hpp"
 #include "client_wire.hpp"
 #include "narrator.hpp"
 #include "promises.hpp"
@@ -18,9 +20,54 @@ namespace chat {
 
 namespace {
 
+/// The promises and, beside the shipped core, the rules for its clients.
+class ChatChecker final : public sim::FromOutside<AnyChat, Client, Promises> {
+ public:
+  explicit ChatChecker(const Options& options)
+      : FromOutside(options), checks_clients_(options.enforces_limits != 0) {}
+
+  void on_client_step(core::Instant, sim::ClientId client, const core::Now&,
+                      const ClientInput& input, const ClientReady& ready, const Client&) override {
+    if (!checks_clients_) return;
+    const auto violation = clients_[client].on_step(input, ready);
+    if (violation) note({violation->rule, client_label(client) + " " + violation->what});
+  }
+  void on_client_crash(core::Instant at, sim::ClientId client) override {
+    FromOutside::on_client_crash(at, client);
+    clients_.erase(client);
+  }
+  void on_overdue(core::Instant at) override {
+    FromOutside::on_overdue(at);
+    if (const auto what = unserved(); what && noted().empty()) {
+      note({Rule::eventual_delivery, *what});
+    }
+  }
+  std::optional<std::string> unserved() const override {
+    for (const auto& [client, rules] : clients_) {
+      if (!rules.has_pending_work()) continue;
+      return client_label(client) + " never reported the outcome of a post or a read";
+    }
+    return FromOutside::unserved();
+  }
+  std::span<const sim::Finding> noted() const override {
+    return noted_.empty() ? FromOutside::noted() : noted_;
+  }
+
+ private:
+  void note(const Violation& violation) {
+    if (!noted().empty()) return;
+    const sim::Promise& promise = all_promises.at(std::to_underlying(guarantee_of(violation.rule)));
+    noted_.push_back({std::string(promise.name), finding_of(violation)});
+  }
+
+  bool checks_clients_;
+  std::map<sim::ClientId, ClientRules> clients_;
+  std::vector<sim::Finding> noted_;
+};
+
 struct AnySystem : Workload {
   using Core = AnyChat;
-  using Checker = chat::Checker<AnyChat>;
+  using Checker = ChatChecker;
 
   static sim::FaultSet faults() {
     return Workload::faults() | sim::FaultSet{sim::Fault::lost_disk};
@@ -48,6 +95,7 @@ struct FullSystem : AnySystem {
     const std::uint64_t operator_action = prng.below(10);
     options.lost_disks = operator_action < 2 ? 1 : 0;
     options.restored_disk = operator_action == 2 ? 1 : 0;
+    options.invalid_percent = prng.below(3) == 0 ? 10 : 0;
     return options;
   }
 };

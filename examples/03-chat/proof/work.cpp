@@ -108,13 +108,16 @@ Client Workload::client(const Options& options, sim::ClientId id, std::uint64_t 
   config.name = name_of(id);
   config.retry_max_ms = 200;
   config.call_timeout_ms = 1'000 + 2 * options.ask_again_ms;
-  config.max_waiting = 20;
+  config.max_waiting = max_queued_posts;
   return {config, seed};
 }
 
 /// No two texts are equal, so that one tells who said it, and where.
 Workload::Work Workload::draw_work(const Options& options, sim::ClientId, core::Prng& prng) {
-  const std::string room = room_name(prng.below(options.rooms));
+  std::string room = room_name(prng.below(options.rooms));
+  if (options.invalid_percent > 0 && prng.chance({options.invalid_percent, 100})) {
+    room.resize(Config{}.max_name_bytes + 1, 'x');
+  }
   if (options.read_percent > 0 && prng.chance({options.read_percent, 100})) {
     if (prng.below(3) == 0) return Read{room, {}};
     return Read{room, draw(prng, 0, 100)};

@@ -44,7 +44,11 @@ struct Options {
   std::uint32_t max_named = Config{}.max_named;
   std::uint32_t max_joined = Config{}.max_joined;
   std::uint32_t max_rooms = Config{}.max_rooms;
+  std::uint32_t invalid_percent = 0;  // of the work names a room that servers must reject
 };
+
+/// A simulated client rejects further posts while this many have no outcome.
+inline constexpr std::uint32_t max_queued_posts = 20;
 
 constexpr auto describe(wire::Type<Options>) {
   return wire::record<110>("options", wire::field<1>("servers", &Options::servers),
@@ -74,7 +78,8 @@ constexpr auto describe(wire::Type<Options>) {
                            wire::field<25>("max_named", &Options::max_named),
                            wire::field<26>("max_joined", &Options::max_joined),
                            wire::field<27>("max_rooms", &Options::max_rooms),
-                           wire::field<28>("history", &Options::history));
+                           wire::field<28>("history", &Options::history),
+                           wire::field<29>("invalid_percent", &Options::invalid_percent));
 }
 
 /// Whether an operator may replace a room's history, which reuses its numbers in a new log.

@@ -1,0 +1,166 @@
+#include "resource_scripts.hpp"
+
+#include <algorithm>
+#include <cstdint>
+#include <string>
+#include <vector>
+
+namespace chat::resources {
+
+namespace {
+
+using Member = ScriptedChat::Member;
+constexpr core::NodeId first_server = ScriptedChat::first_server;
+constexpr const char* darkroom = ScriptedChat::darkroom;
+
+/// What the nodes have sent each other, by kind.
+struct Traffic {
+  std::uint64_t reports = 0;
+  std::uint64_t subscriptions = 0;
+  std::uint64_t posts = 0;
+  std::uint64_t probes = 0;
+  std::uint64_t batches = 0;
+  std::uint64_t messages = 0;
+};
+
+Traffic count(const std::vector<Letter>& letters) {
+  Traffic traffic;
+  for (const Letter& letter : letters) {
+    if (const Report* report = std::get_if<Report>(&letter)) {
+      ++traffic.reports;
+      traffic.subscriptions += report->rooms.size();
+    } else if (const Forward* forward = std::get_if<Forward>(&letter)) {
+      ++(std::holds_alternative<Say>(forward->command) ? traffic.posts : traffic.probes);
+    } else if (const News* news = std::get_if<News>(&letter)) {
+      ++traffic.batches;
+      traffic.messages += news->messages.size();
+    }
+  }
+  return traffic;
+}
+
+void expect_response(ScriptedChat& chat, const Member& member, const std::string& when) {
+  chat.expect(chat.response().has_value(), Rule::prompt_delivery,
+              label(member.name, member.session) + " had not joined darkroom " + when);
+}
+
+}  // namespace
+
+/// Each server reports every 50 ms, probes a silent broker every 125 ms, and retries after 200 ms.
+void idle_traffic(ScriptedChat& chat) {
+  const Member pat = chat.enter("Pat", first_server);
+  const Member ann = chat.enter("Ann", chat.second_server());
+  chat.settle();
+  chat.take_traffic();
+  for (int posts = 0; posts < 10; ++posts) {
+    chat.post(pat);
+    chat.wait(10);
+  }
+  chat.wait(900);
+  const Traffic busy = count(chat.take_traffic());
+  chat.expect_at_most(busy.reports, 42, "heartbeats from two servers in one second");
+  chat.expect_at_most(busy.probes, 16, "probes from two servers in one second");
+  chat.expect_at_most(busy.batches, 20, "batches for ten messages and two servers");
+  chat.expect_at_most(busy.messages, 20, "copies of ten messages for two servers");
+  chat.wait(500);
+  chat.expect(count(chat.take_traffic()).probes >= 2, Rule::prompt_delivery,
+              "an idle server did not probe the broker, so it cannot notice an outage");
+
+  chat.partition(first_server);
+  chat.post(pat);
+  chat.wait(700);
+  chat.expect_at_most(count(chat.take_traffic()).posts, 6, "attempts at one post in one second");
+  chat.heal();
+  chat.settle();
+  chat.close(pat);
+  chat.close(ann);
+  chat.wait();
+  chat.take_traffic();
+  chat.wait();
+  chat.expect_at_most(count(chat.take_traffic()).subscriptions, 0, "subscriptions to empty rooms");
+}
+
+void prompt_delivery(ScriptedChat& chat) {
+  constexpr std::uint32_t heartbeat_ms = 1'000;
+  chat.wait(200);
+  const Member pat = chat.enter("Pat", first_server);
+  expect_response(chat, pat, "after 300 ms");
+  chat.post(pat, 12);
+  const Member ann = chat.enter("Ann", chat.second_server());
+  chat.wait(300);
+  expect_response(chat, ann, "after 600 ms");
+  const auto* joined = chat.response() ? std::get_if<Joined>(&*chat.response()) : nullptr;
+  chat.expect(joined != nullptr && joined->last == 12, Rule::resume,
+              "Ann joined darkroom before her server had fetched the recent history");
+  chat.settle(3 * heartbeat_ms);
+
+  chat.set_slow(ann, true);
+  chat.post(pat);
+  chat.set_slow(ann, false);
+  chat.settle(0);
+
+  const Member ahead = chat.enter("Pat", first_server, 99);
+  chat.wait(heartbeat_ms - ScriptedChat::response_ms);
+  expect_response(chat, ahead, "by the next heartbeat");
+  const Member bob = chat.enter("Bob", first_server);
+  chat.close(ann);
+  chat.settle(3 * heartbeat_ms);
+  chat.close(bob);
+  chat.settle(heartbeat_ms);
+
+  // This client has the broker's last message, which its new server needs several batches to reach.
+  const Member lagging = chat.enter("Bob", chat.second_server());
+  chat.settle(3 * heartbeat_ms);
+  chat.partition(chat.second_server());
+  chat.post(pat, 10);
+  chat.heal();
+  chat.enter("Pat", lagging.node, 23);
+  chat.settle(3 * heartbeat_ms);
+}
+
+void overload(ScriptedChat& chat) {
+  const Member pat = chat.enter("Pat", first_server);
+  const Member ann = chat.enter("Ann", chat.second_server());
+  chat.pause_disks();
+  chat.post(pat);
+  chat.post(ann);
+  chat.expect_rejection(ann, chat.draft(), Refusal::too_busy);
+  chat.resume_disks();
+  chat.settle();
+
+  chat.partition(first_server);
+  chat.post(pat, 2);
+  chat.expect_rejection(pat, chat.draft(), Refusal::too_busy);
+  chat.expect_rejection(pat, Read{darkroom, {}}, Refusal::too_busy);
+  const Member phone = chat.enter("Pat", first_server, 99);
+  chat.allow_closing(phone);  // so that its first join may be rejected when it sends a second
+  chat.join(phone, darkroom, 99);
+  chat.heal();
+  chat.settle();
+}
+
+void compaction(ScriptedChat& chat) {
+  const Member pat = chat.enter("Pat", first_server);
+  chat.join(pat, "alps");
+  chat.post(pat, 3, "alps");
+  for (int posts = 0; posts < 40; ++posts) {
+    chat.post(pat);
+    chat.wait(100);
+    chat.expect_at_most(chat.messages_on_disk(), 30, "messages on a disk that retains 11");
+  }
+  chat.expect_at_most(chat.snapshots(), 4, "snapshots for 43 messages");
+  chat.restart_all();
+  const Member ann = chat.enter("Ann", chat.second_server(), 0);
+  chat.join(ann, "alps", 0);
+  chat.settle();
+}
+
+void full_room(ScriptedChat& chat) {
+  chat.restart_broker_with(Message{darkroom, max_messages - 1, "old", "Bob", "hello", 0});
+  const Member pat = chat.enter("Pat", first_server, max_messages - 1);
+  chat.request(pat, Say{darkroom, "last", max_messages - 1, "hello"});
+  chat.expect_rejection(pat, Say{darkroom, "more", max_messages, "hello"}, Refusal::room_full);
+  chat.settle();
+}
+
+}  // namespace chat::resources

@@ -1,7 +1,8 @@
-// Describes a failing run of any chat core for `replay --explain`: the events in the affected room,
-// without heartbeats, and then a table of what each connection was sent.
+// Describes a failing run of any chat core for `replay --explain`: the events that concern the
+// affected room, message or user list, and then a table of what each connection was sent.
 #pragma once
 
+#include <cstdint>
 #include <map>
 #include <set>
 #include <string>
@@ -24,11 +25,15 @@ class Narrator {
   sim::Account account(const sim::Finding& finding) const;
 
  private:
+  enum class Topic : std::uint8_t { general, messages, presence };
+  using Ids = std::set<std::string>;
+
   struct Entry {
     core::Instant at;
     std::string room;  // empty: it concerns all rooms
     std::string sentence;
-    bool is_presence = false;
+    Topic topic = Topic::general;
+    Ids ids = {};  // of the messages that it concerns
   };
 
   struct Connection {
@@ -39,7 +44,11 @@ class Narrator {
     std::map<std::string, std::string> people;        // the last list for each room
   };
 
-  void add(const std::string& room, const std::string& sentence, bool is_presence = false);
+  void add(const std::string& room, const std::string& sentence, Topic topic = Topic::general,
+           Ids ids = {});
+  void on_presence(core::NodeId node, const Presence& presence);
+  Ids ids_in(const std::string& violation, const std::string& room) const;
+  static void keep_only(const Ids& ids, std::vector<Entry>& entries);
   std::string who(core::SessionId session);
   void change(core::SessionId session, const std::string& state, const std::string& sentence);
   void on_request(core::NodeId node, const core::Request<Protocol>& request);
@@ -54,8 +63,10 @@ class Narrator {
   std::vector<Entry> entries_;
   std::map<core::SessionId, Connection> connections_;
   std::set<std::string> rooms_;
-  std::set<std::string> ids_;
-  std::map<core::NodeId, std::map<core::WriteSeq, std::pair<std::string, Number>>> unsynced_;
+  Ids ids_;
+  std::map<std::pair<std::string, Number>, Ids> numbered_;  // by room and number
+  std::map<std::pair<core::NodeId, std::string>, Presence> received_lists_;
+  std::map<core::NodeId, std::map<core::WriteSeq, Message>> unsynced_;
 };
 
 }  // namespace chat

@@ -116,6 +116,11 @@ void prompt_delivery(ScriptedChat& chat) {
   chat.heal();
   chat.enter("Pat", lagging.node, 23);
   chat.settle(3 * heartbeat_ms);
+
+  chat.restart_with_empty_disk(first_server);
+  const Member returned = chat.enter("Pat", first_server, 23);
+  chat.wait(600);
+  expect_response(chat, returned, "after 900 ms, on a server with a new disk");
 }
 
 void overload(ScriptedChat& chat) {
@@ -130,6 +135,7 @@ void overload(ScriptedChat& chat) {
 
   chat.partition(first_server);
   chat.post(pat, 2);
+  chat.close(chat.connect("Bob", first_server));
   chat.expect_rejection(pat, chat.draft(), Refusal::too_busy);
   chat.expect_rejection(pat, Read{darkroom, {}}, Refusal::too_busy);
   const Member phone = chat.enter("Pat", first_server, 99);
@@ -161,6 +167,33 @@ void full_room(ScriptedChat& chat) {
   chat.request(pat, Say{darkroom, "last", max_messages - 1, "hello"});
   chat.expect_rejection(pat, Say{darkroom, "more", max_messages, "hello"}, Refusal::room_full);
   chat.settle();
+}
+
+/// A server sends about 1,000 user lists a second for one room.
+void crowded_room(ScriptedChat& chat) {
+  constexpr std::uint64_t crowd = 200;
+  for (std::uint64_t joined = 0; joined < crowd; ++joined) chat.enter("Ann", first_server);
+  chat.settle();
+  const std::uint64_t before = chat.user_lists();
+  for (int visits = 0; visits < 10; ++visits) {
+    const Member bob = chat.enter("Bob", first_server);
+    chat.wait(50);
+    chat.close(bob);
+    chat.wait(50);
+  }
+  chat.expect_at_most(chat.user_lists() - before, 1'000 + 2 * crowd, "user lists in one second");
+  chat.settle();
+}
+
+/// A duplicate of a dead server's last heartbeat must not restart its timeout of 500 ms.
+void late_heartbeat(ScriptedChat& chat) {
+  chat.enter("Pat", first_server);
+  chat.enter("Ann", chat.second_server());
+  chat.settle();
+  chat.crash(first_server);
+  chat.wait(400);
+  chat.deliver_duplicates(ScriptedChat::broker);
+  chat.settle(200);
 }
 
 }  // namespace chat::resources

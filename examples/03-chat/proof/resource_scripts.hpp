@@ -14,5 +14,7 @@ void overload(ScriptedChat& chat);
 /// Needs kept_messages=8, and a snapshot_bytes of about four messages.
 void compaction(ScriptedChat& chat);
 void full_room(ScriptedChat& chat);
+void crowded_room(ScriptedChat& chat);
+void late_heartbeat(ScriptedChat& chat);
 
 }  // namespace chat::resources

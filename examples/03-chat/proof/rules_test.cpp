@@ -8,6 +8,7 @@
 #include <sstream>
 
 #include "chat.hpp"
+#include "client_rules.hpp"
 #include "rule.hpp"
 #include "sim/explain.hpp"
 #include "simulator.hpp"
@@ -63,7 +64,7 @@ Mistake on_pushed(const std::function<void(E&, std::vector<core::SessionId>&)>& 
 
 /// The explanation of the first script that fails.
 std::string explained(const Mistake& mistake) {
-  constexpr std::uint64_t scripts = 22;
+  constexpr std::uint64_t scripts = 24;
   constexpr std::uint32_t max_seconds = 120;
   MistakenChat::mistake() = mistake;
   sys::use_class<Definition, MistakenChat>();
@@ -167,6 +168,51 @@ TEST(ChatRules, CatchEveryoneWaitingForASlowClient) {
 TEST(ChatRules, CatchAnIncompleteUserList) {
   expect_broken("who-is-there: Accurate Presence",
                 on_pushed<Presence>([](Presence& list, SessionList&) { list.people.resize(1); }));
+}
+
+TEST(ChatRules, CatchAnExtraHeartbeat) {
+  expect_broken("said-once: Bounded Resources", {.after = [](const Input&, Ready& ready) {
+                  if (ready.messages.empty()) return;
+                  const auto first = ready.messages.front();
+                  if (std::holds_alternative<Report>(first.message)) ready.messages.push_back(first);
+                }});
+}
+
+TEST(ChatRules, CatchAServerThatNeverProbesTheBroker) {
+  expect_broken("heard-by-all: Prompt Delivery", {.after = [](const Input&, Ready& ready) {
+                  std::erase_if(ready.messages, [](const auto& sent) {
+                    const Forward* forward = std::get_if<Forward>(&sent.message);
+                    return forward != nullptr && forward->question == 0;
+                  });
+                }});
+}
+
+TEST(ChatRules, CatchAClientThatRaisesSeen) {
+  ClientRules rules;
+  ClientReady first;
+  first.outcomes = {{Joined{"alps", 1, 1, 5}, {}}};
+  first.calls = {{{1}, Say{"alps", std::string(32, 'a'), 3, "Hi"}}};
+  EXPECT_FALSE(rules.on_step(core::Connected{}, first));
+  ClientReady retry;
+  retry.calls = {{{2}, Say{"alps", std::string(32, 'a'), 4, "Hi"}}};
+  EXPECT_EQ(rules.on_step(core::Timeout{}, retry).value_or(Violation{}).what,
+            "posted in alps with seen=4, but its previous attempt had 3");
+}
+
+TEST(ChatExplanations, ShowOnlyTheDuplicatedMessage) {
+  const std::string text = explained(on_command<Say>([](Say& say) {
+    if (say.id == "m1") say.seen = 99;
+  }));
+  EXPECT_TRUE(text.contains("broken: said-once: Deduplication")) << text;
+  EXPECT_TRUE(text.contains("began writing ID m1 as message 1\n")) << text;
+  EXPECT_FALSE(text.contains("ID m2")) << text;
+}
+
+TEST(ChatExplanations, ShowNoPostsForAWrongUserList) {
+  const std::string text =
+      explained(on_pushed<Presence>([](Presence& list, SessionList&) { list.people.resize(1); }));
+  EXPECT_TRUE(text.contains("received the user list [Ann, Pat] from the broker")) << text;
+  EXPECT_FALSE(text.contains("posted")) << text;
 }
 
 TEST(ChatRules, CiteSectionsThatExist) {

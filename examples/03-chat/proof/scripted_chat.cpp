@@ -29,6 +29,10 @@ bool ScriptedChat::is_over() const {
   return !promises_.noted().empty() || broken_invariant_ || steps_ >= max_steps;
 }
 
+core::DiskId ScriptedChat::disk_of(core::NodeId node) const {
+  return {node.value + (hosts_.at(node).lost_disks << 20)};
+}
+
 void ScriptedChat::note(const std::string& sentence) {
   if (is_over()) return;
   narrator_.note(time_, sentence);
@@ -105,7 +109,9 @@ void ScriptedChat::on_close(core::NodeId node, core::SessionId session) {
 
 void ScriptedChat::on_push(const core::Push<Protocol>& push) {
   const auto* presence = std::get_if<Presence>(&push.event);
-  if (presence == nullptr || !is_presence_steady_) return;
+  if (presence == nullptr) return;
+  user_lists_ += push.sessions.size();
+  if (!is_presence_steady_) return;
   promises_.report(Violation{Rule::presence, "the user list of " + presence->room + " changed to " +
                                                  label(*presence) + " although nobody had left"});
 }
@@ -139,14 +145,16 @@ bool ScriptedChat::deliver_one() {
     const core::Write<Protocol> write = host.unsynced.front();
     host.unsynced.erase(host.unsynced.begin());
     persist(host, write);
-    step(node, core::Persisted{write.lane, write.seq});
+    const auto is_bulk = [](const auto& one) { return one.lane == core::Lane::bulk; };
+    const bool is_covered = is_bulk(write) && std::ranges::any_of(host.unsynced, is_bulk);
+    if (!is_covered) step(node, core::Persisted{write.lane, write.seq});  // it is cumulative
     return true;
   }
   if (in_flight_.empty()) return false;
   const Packet packet = std::move(in_flight_.front());
   in_flight_.pop_front();
   if (partitioned_ != packet.from && partitioned_ != packet.to && hosts_.contains(packet.to)) {
-    const core::Badge badge{{packet.from.value}, {}};
+    const core::Badge badge{disk_of(packet.from), {}};
     step(packet.to, core::Receive<Protocol>{packet.from, packet.letter, badge});
   }
   return true;
@@ -288,7 +296,7 @@ void ScriptedChat::start(core::NodeId node) {
   Host& host = hosts_[node];
   ++host.starts;
   host.core.emplace(Workload::config(options_, node), 10 * host.starts + node.value);
-  step(node, core::Start<Protocol>{host.disk, host.starts, core::DiskId{node.value}});
+  step(node, core::Start<Protocol>{host.disk, host.starts, disk_of(node)});
   run();
 }
 
@@ -296,6 +304,16 @@ void ScriptedChat::restart_all() {
   for (const auto& [node, host] : hosts_) crash(node);
   are_disks_paused_ = false;
   for (const auto& [node, host] : hosts_) start(node);
+}
+
+void ScriptedChat::restart_with_empty_disk(core::NodeId node) {
+  crash(node);
+  note("the disk of " + label(node) + " was replaced");
+  Host& host = hosts_.at(node);
+  host.disk = {};
+  host.starts = 0;
+  ++host.lost_disks;
+  start(node);
 }
 
 void ScriptedChat::restart_broker_with(const Message& message) {

@@ -66,6 +66,7 @@ class ScriptedChat {
   void crash(core::NodeId node);
   void start(core::NodeId node);
   void restart_all();
+  void restart_with_empty_disk(core::NodeId node);
   /// Appends the message to the broker's log while it is down.
   void restart_broker_with(const Message& message);
   void back_up() { backup_ = hosts_.at(broker).disk; }
@@ -86,6 +87,8 @@ class ScriptedChat {
   /// In the broker's snapshot and log together.
   std::uint64_t messages_on_disk() const;
   std::uint64_t snapshots() const { return snapshots_; }
+  /// How many user lists have been pushed, counting each recipient.
+  std::uint64_t user_lists() const { return user_lists_; }
   void expect(bool holds, Rule rule, const std::string& otherwise);
   void expect_at_most(std::uint64_t count, std::uint64_t limit, const std::string& what);
 
@@ -98,6 +101,7 @@ class ScriptedChat {
     std::vector<core::Write<Protocol>> unsynced;
     std::vector<Record> next_snapshot;
     std::uint64_t starts = 0;
+    std::uint32_t lost_disks = 0;
   };
 
   struct Packet {
@@ -107,6 +111,7 @@ class ScriptedChat {
   };
 
   bool is_over() const;
+  core::DiskId disk_of(core::NodeId node) const;
   void note(const std::string& sentence);
   void trace(core::NodeId node, std::string_view does, const std::string& what);
   void step(core::NodeId node, const Input& input);
@@ -143,6 +148,7 @@ class ScriptedChat {
   std::uint64_t drafts_ = 0;
   std::uint64_t steps_ = 0;
   std::uint64_t snapshots_ = 0;
+  std::uint64_t user_lists_ = 0;
   std::size_t taken_ = 0;  // of sent_
   std::optional<sim::Finding> broken_invariant_;
   core::Digest hash_;

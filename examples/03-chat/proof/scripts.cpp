@@ -245,8 +245,10 @@ void trimmed_history(ScriptedChat& chat) {
   chat.request(pat, oldest);
   chat.set_slow(bob, true);
   chat.allow_closing(bob);
-  chat.post(pat, 9);
+  chat.post(pat, 8);
+  chat.request(pat, oldest);  // the room has dropped exactly this one
   chat.settle();
+  chat.post(pat);
   chat.request(pat, oldest);
   for (const Number seen : {1U, 2U}) {
     Say late = chat.draft();
@@ -395,7 +397,9 @@ std::vector<sim::Script> resource_scripts() {
           script("overload", resources::overload, {.max_waiting = 2}),
           script("compaction", resources::compaction,
                  {.kept_messages = 8, .piece_bytes = 200, .snapshot_bytes = 300}),
-          script("full-room", resources::full_room, {})};
+          script("full-room", resources::full_room, {}),
+          script("crowded-room", resources::crowded_room, {}),
+          script("late-heartbeat", resources::late_heartbeat, {})};
 }
 
 }  // namespace

@@ -157,7 +157,8 @@ void Narrator::on_news(core::NodeId node, const News& news) {
 /// Some brokers repeat the list in response to every heartbeat.
 void Narrator::on_presence(core::NodeId node, const Presence& presence) {
   if (std::exchange(received_lists_[{node, presence.room}], presence) == presence) return;
-  add(presence.room, label(node) + " received the user list " + label(presence) + " from the broker",
+  add(presence.room,
+      label(node) + " received the user list " + label(presence) + " from the broker",
       Topic::presence);
 }
 
@@ -166,7 +167,8 @@ void Narrator::on_persisted(core::NodeId node, const core::Persisted& persisted)
   auto& unsynced = unsynced_[node];
   while (!unsynced.empty() && unsynced.begin()->first <= persisted.seq) {
     const Message& message = unsynced.begin()->second;
-    add(message.room, "message " + std::to_string(message.number) + " became durable on " + label(node),
+    add(message.room,
+        "message " + std::to_string(message.number) + " became durable on " + label(node),
         Topic::messages, {message.id});
     unsynced.erase(unsynced.begin());
   }
@@ -177,15 +179,18 @@ void Narrator::on_persisted(core::NodeId node, const core::Persisted& persisted)
 void Narrator::on_output(core::Instant at, core::NodeId node, const Ready& ready) {
   now_ = at;
   for (const core::Write<Protocol>& write : ready.writes) {
-    if (write.kind == core::WriteKind::commit) add({}, label(node) + " took a snapshot", Topic::messages);
+    if (write.kind == core::WriteKind::commit)
+      add({}, label(node) + " took a snapshot", Topic::messages);
     if (write.lane != core::Lane::control) continue;
     for (const Record& record : write.records) {
       const Message* message = std::get_if<Message>(&record);
       if (message == nullptr) continue;
       unsynced_[node][write.seq] = *message;
       numbered_[{message->room, message->number}].insert(message->id);
-      add(message->room, label(node) + " began writing " + id_label(message->id) + " as message " +
-                             std::to_string(message->number), Topic::messages, {message->id});
+      add(message->room,
+          label(node) + " began writing " + id_label(message->id) + " as message " +
+              std::to_string(message->number),
+          Topic::messages, {message->id});
     }
   }
   for (const core::Reply<Protocol>& reply : ready.replies) on_reply(node, reply);
@@ -196,28 +201,37 @@ void Narrator::on_output(core::Instant at, core::NodeId node, const Ready& ready
 }
 
 void Narrator::on_reply(core::NodeId node, const core::Reply<Protocol>& reply) {
-  const auto tell = [&](const std::string& room, const std::string& what, Topic topic = Topic::general, Ids ids = {}) {
-    add(room, label(node) + " replied to " + who(reply.session) + ": " + what, topic, std::move(ids));
+  const auto tell = [&](const std::string& room, const std::string& what,
+                        Topic topic = Topic::general, Ids ids = {}) {
+    add(room, label(node) + " replied to " + who(reply.session) + ": " + what, topic,
+        std::move(ids));
   };
-  std::visit(
-      core::Overloaded{
-          [&](const Joined& joined) {
-            tell(joined.room, "joined, first=" + std::to_string(joined.first) +
-                                  ", last=" + std::to_string(joined.last));
-          },
-          [&](const Said& said) {
-            numbered_[{said.room, said.number}].insert(said.id);
-            tell(said.room, id_label(said.id) + " is message " + std::to_string(said.number), Topic::messages, {said.id});
-          },
-          [&](const Page& page) {
-            tell(page.messages.empty() ? "" : page.messages.front().room,
-                 "a page with " + messages_label(numbers_in(page.messages)), Topic::messages, ids_of(page.messages));
-          },
-          [&](const Refused& one) { tell(one.room, "rejected, " + sim::to_text(one.reason), one.id.empty() ? Topic::general : Topic::messages, {one.id}); },
-          [&](const Unknown& one) { tell(one.room, id_label(one.id) + " may be a duplicate", Topic::messages, {one.id}); },
-          [](const Left&) {},
-      },
-      reply.result);
+  std::visit(core::Overloaded{
+                 [&](const Joined& joined) {
+                   tell(joined.room, "joined, first=" + std::to_string(joined.first) +
+                                         ", last=" + std::to_string(joined.last));
+                 },
+                 [&](const Said& said) {
+                   numbered_[{said.room, said.number}].insert(said.id);
+                   tell(said.room, id_label(said.id) + " is message " + std::to_string(said.number),
+                        Topic::messages, {said.id});
+                 },
+                 [&](const Page& page) {
+                   tell(page.messages.empty() ? "" : page.messages.front().room,
+                        "a page with " + messages_label(numbers_in(page.messages)), Topic::messages,
+                        ids_of(page.messages));
+                 },
+                 [&](const Refused& one) {
+                   tell(one.room, "rejected, " + sim::to_text(one.reason),
+                        one.id.empty() ? Topic::general : Topic::messages, {one.id});
+                 },
+                 [&](const Unknown& one) {
+                   tell(one.room, id_label(one.id) + " may be a duplicate", Topic::messages,
+                        {one.id});
+                 },
+                 [](const Left&) {},
+             },
+             reply.result);
 }
 
 /// Connections that are sent the same thing in one turn share a sentence.

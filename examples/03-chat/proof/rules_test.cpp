@@ -174,7 +174,8 @@ TEST(ChatRules, CatchAnExtraHeartbeat) {
   expect_broken("said-once: Bounded Resources", {.after = [](const Input&, Ready& ready) {
                   if (ready.messages.empty()) return;
                   const auto first = ready.messages.front();
-                  if (std::holds_alternative<Report>(first.message)) ready.messages.push_back(first);
+                  if (std::holds_alternative<Report>(first.message))
+                    ready.messages.push_back(first);
                 }});
 }
 

@@ -54,6 +54,14 @@ TEST_F(ChatClient, NeverRaisesSeenAfterAReset) {
   EXPECT_EQ(seen_after_rejoining({"alps", 9, 1, 5}), 5U);
 }
 
+TEST_F(ChatClient, LowersSeenInANewLogEvenBeforeTheHistoryHasArrived) {
+  EXPECT_EQ(sent_after(Joined{"alps", 7, 31, 40}).seen, 40U);
+  respond(Refused{"alps", {}, Refusal::no_broker});
+  step(core::Disconnected{});
+  step(core::Connected{});
+  EXPECT_EQ(sent_after(Joined{"alps", 8, 26, 35}).seen, 35U);
+}
+
 TEST_F(ChatClient, ReadsOnePageAtATime) {
   step(core::Submit<ClientProtocol>{Read{"alps", 9}});
   const ClientReady second = step(core::Submit<ClientProtocol>{Read{"alps", 5}});

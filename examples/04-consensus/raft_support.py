@@ -93,6 +93,7 @@ class Server(ABC):
         self._now_us = 0
         self._timer_us: int | None = None
         self._clients: dict[Command, tuple[int, Json]] = {}  # deadline and request, oldest first
+        self._saved_log: list[Entry] = []
         self._records: list[Json] = []  # saved in this step
         self._output: list[tuple[str, Json]] = []  # sent in this step, with the list of `ready` it goes to
         self._held: deque[tuple[int, str, Json]] = deque()  # output, and the write that it waits for
@@ -152,7 +153,14 @@ class Server(ABC):
         """Replaces the saved log from index `first` (1 or more) on with `entries`."""
         if first < 1:
             raise ValueError("save_log() starts at index 1 or later: the sentinel is not saved")
-        self._records.append({"type": "log_from", "first": str(first), "entries": _encode_entries(entries)})
+        same = 0  # these are not written again, because a whole log may not fit in one write
+        for old, new in zip(self._saved_log[first:], entries, strict=False):
+            if old != new:
+                break
+            same += 1
+        self._saved_log[first:] = entries
+        changed = _encode_entries(entries[same:])
+        self._records.append({"type": "log_from", "first": str(first + same), "entries": changed})
 
     # ---- The line protocol --------------------------------------------------------------------
 
@@ -165,7 +173,9 @@ class Server(ABC):
             case "start":
                 ready["peers"] = [member for member in self._config["members"] if member["id"] != self.id]
                 self._last_write = self._last_durable = int(event["recovered"]["last_control"])
-                self.on_start(_recover(event["recovered"]["log"]))
+                saved = _recover(event["recovered"]["log"])
+                self._saved_log = saved.log.copy()
+                self.on_start(saved)
             case "receive":
                 self._receive(event["from"], event["message"])
             case "request":

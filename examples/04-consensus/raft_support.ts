@@ -48,6 +48,7 @@ export abstract class Server {
   #nowUs = 0;
   #timerUs = Infinity;
   #clients = new Map<Command, { deadlineUs: number; request: Request }>(); // oldest first
+  #savedLog: WireEntry[] = [];
   #records: DiskRecord[] = []; // saved in this step
   #output: Output[] = []; // sent in this step
   #held: (Output & { afterWrite: number })[] = [];
@@ -115,7 +116,11 @@ export abstract class Server {
   /** Replaces the saved log from index `first` (1 or more) on with `entries`. */
   saveLog(first: number, entries: Entry[]): void {
     if (first < 1) throw new RangeError("saveLog() starts at index 1 or later: the sentinel is not saved");
-    this.#records.push({ type: "log_from", first: String(first), entries: entries.map(encodeEntry) });
+    const encoded = entries.map(encodeEntry);
+    const old = this.#savedLog.splice(first, Infinity, ...encoded);
+    let same = 0; // these are not written again, because a whole log may not fit in one write
+    while (old[same] && old[same].term === encoded[same]?.term && old[same].payload === encoded[same].payload) same++;
+    this.#records.push({ type: "log_from", first: String(first + same), entries: encoded.slice(same) });
   }
 
   // ---- The line protocol ------------------------------------------------------------------------
@@ -127,7 +132,9 @@ export abstract class Server {
     if (input.type === "start") {
       ready.peers = this.#config.members.filter(({ id }) => id !== this.id);
       this.#lastWrite = this.#lastDurable = Number(input.recovered.last_control);
-      this.onStart(recover(input.recovered.log.flatMap(({ records }) => records)));
+      const saved = recover(input.recovered.log.flatMap(({ records }) => records));
+      this.#savedLog = saved.log.map(encodeEntry);
+      this.onStart(saved);
     } else if (input.type === "receive") this.#receive(input.from, input.message);
     else if (input.type === "request") this.#request(input);
     else if (input.type === "persisted") this.#lastDurable = Number(input.seq);

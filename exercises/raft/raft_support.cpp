@@ -117,7 +117,17 @@ void Server::save_term_and_vote(Term term, std::optional<NodeId> voted_for) {
 
 void Server::save_log(Index first, const std::vector<Entry>& entries) {
   core::require(first >= 1, "save_log() starts at index 1 or later: the sentinel is not saved");
-  records_.emplace_back(raft::LogFrom{first, encode_entries(entries)});
+  // Unchanged entries are not written again, because a whole log may not fit in one write.
+  auto changed = entries.begin();
+  while (changed != entries.end() && first < saved_log_.size() &&
+         saved_log_[first].term == changed->term &&
+         saved_log_[first].command.payload == changed->command.payload) {
+    ++changed;
+    ++first;
+  }
+  saved_log_.resize(std::min<Index>(first, saved_log_.size()));
+  saved_log_.insert(saved_log_.end(), changed, entries.end());
+  records_.emplace_back(raft::LogFrom{first, encode_entries({changed, entries.end()})});
 }
 
 // ---- The core contract --------------------------------------------------------------------------
@@ -131,7 +141,9 @@ void Server::step(const core::Now& now, const core::Input<Protocol>& input,
                    std::erase_if(*ready.peers,
                                  [&](const auto& peer) { return peer.id.value == id; });
                    journal_.start(start.recovered);
-                   on_start(recover(start.recovered));
+                   const Saved saved = recover(start.recovered);
+                   saved_log_ = saved.log;
+                   on_start(saved);
                  },
                  [&](const core::Receive<Protocol>& got) { dispatch(got.from.value, got.message); },
                  [&](const core::Request<Protocol>& request) { submit(request); },

@@ -136,8 +136,9 @@ class Server {
   std::optional<core::Instant> timer_;
   std::uint64_t last_client_ = 0;
   std::map<std::uint64_t, WaitingClient> clients_;  // oldest first
-  std::vector<raft::Record> records_;               // saved in this step
-  std::vector<Output> output_;                      // sent in this step
+  std::vector<Entry> saved_log_;
+  std::vector<raft::Record> records_;  // saved in this step
+  std::vector<Output> output_;         // sent in this step
   core::Journal<Protocol, Output> journal_;
 };
 

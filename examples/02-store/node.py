@@ -1,9 +1,7 @@
 """One node of the store, in Python: every node keeps a copy of every key, and one of them leads.
 
-Its host writes a line of JSON for each thing that happens: a client asks, another node speaks, the
-disk has what was written, it is time. The node answers with a line that says what to do
-(src/reference/any-language.md). It has no clock, socket or file of its own, so it runs in a
-simulator as well as on a real machine. core/messages.hpp says what is in each message.
+Its host sends a line of JSON for each input, and the node replies with what to do (src/reference/any-language.md).
+It has no clock, socket or file, so it runs in the simulator and on real machines. core/messages.hpp has the messages.
 """
 
 import json
@@ -422,7 +420,9 @@ class Node:
     def start_scan(self, node: int, other: Neighbour, is_idle: bool) -> None:
         """One at a time. Busy nodes nearly always differ, so each chunk postpones their next scan."""
         if self.now > self.scan.get("deadline", self.now):
-            self.end_scan(self.now)
+            self.end_scan(self.now)  # the peer due the longest is next, or two that never reply could take turns
+            peers = [(n, o) for n, o in self.neighbours.items() if int(o.said["copies"]) != self.fingerprint]
+            node, other = min(peers, key=lambda p: (not self.hears(p[0]), p[1].compare_at), default=(node, other))
         has_news = is_idle and other.said["copies"] != other.scanned_copies
         if int(other.said["copies"]) == self.fingerprint:
             other.compared_to = ""

@@ -427,7 +427,13 @@ class Node {
 
   // One at a time. Busy nodes nearly always differ, so each chunk postpones their next scan.
   private startScan(node: number, other: Neighbour, isIdle: boolean): void {
-    if (this.scan?.deadline && this.now > this.scan.deadline) this.endScan(this.scan.other, this.now);
+    if (this.scan?.deadline && this.now > this.scan.deadline) {
+      this.endScan(this.scan.other, this.now);
+      // The peer that has been due the longest is next, or two that never reply could take turns.
+      const heard = [...this.neighbours].filter(([id]) => this.hears(id));
+      const peers = heard.filter(([, peer]) => BigInt(peer.said.copies) !== this.fingerprint);
+      [node, other] = peers.sort(([, a], [, b]) => a.compareAt - b.compareAt)[0] ?? [node, other];
+    }
     const hasNews = isIdle && other.said.copies !== other.scannedCopies;
     if (BigInt(other.said.copies) === this.fingerprint) other.comparedTo = "";
     else if (!this.scan && this.hears(node) && (hasNews || this.now >= other.compareAt)) {

@@ -22,6 +22,13 @@ void Store::start_scan(core::NodeId node, bool is_idle, Ready& ready) {
   if (scan_ && scan_->deadline && now_ >= *scan_->deadline) {
     neighbours_[scan_->node].compare_at = now_;  // an interrupted scan resumes soon
     end_scan();
+    // The peer that has been due the longest is next, or two that never reply could take turns.
+    core::Instant earliest = now_;
+    for (const auto& [peer, state] : neighbours_) {
+      if (!hears(peer) || has_same_copies(peer) || state.compare_at >= earliest) continue;
+      earliest = state.compare_at;
+      node = peer;
+    }
   }
   Neighbour& neighbour = neighbours_[node];
   if (has_same_copies(node)) return neighbour.compared_to.clear();

@@ -136,13 +136,15 @@ void wait_for_the_disk(Scenario& s) {
   expect_caught_up(s);
 }
 
-void try_another_peer(Scenario& s) {
+/// Node 1 tries its peers in order, and each one before `replying` costs it one timeout.
+void try_another_peer(Scenario& s, Scenario::Id replying) {
   miss_twelve_keys(s);
-  s.lose("chunk requests to node 2", [](const Scenario::Packet& packet) {
-    return packet.to == 2 && Scenario::is<Compare>(packet);
-  });
+  s.lose("node 1's chunk requests, except to node " + std::to_string(replying),
+         [replying](const Scenario::Packet& packet) {
+           return packet.from == 1 && packet.to != replying && Scenario::is<Compare>(packet);
+         });
   s.boot(1);
-  s.wait(Scenario::heartbeat + Scenario::silence);
+  s.wait(Scenario::heartbeat + (replying - 2) * Scenario::silence);
   expect_caught_up(s);
 }
 
@@ -177,7 +179,10 @@ void pace_scans(Scenario& s) {
   write_entry(s, 3, 19, Level::one);
   s.wait(2 * Scenario::heartbeat);
   s.heal();
-  s.wait(Scenario::silence + Scenario::heartbeat);
+  s.mark();
+  s.wait(Scenario::silence);
+  s.expect("the number of chunks requested as a scan times out", chunk_requests(s).size(), 0);
+  s.wait(Scenario::heartbeat);
   expect_caught_up(s);
 }
 
@@ -262,7 +267,8 @@ Topic anti_entropy_topic() {
            {"three of twelve keys are stale", 3, repair_only_stale_keys},
            {"no chunk is confirmed", 3, lose_chunk_replies},
            {"the stale node's disk is slow", 3, wait_for_the_disk},
-           {"one peer does not reply", 3, try_another_peer},
+           {"only node 3 replies", 5, [](Scenario& s) { try_another_peer(s, 3); }},
+           {"only node 5 replies", 5, [](Scenario& s) { try_another_peer(s, 5); }},
            {"clients keep writing", 3, pace_scans}}};
 }
 

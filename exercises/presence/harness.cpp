@@ -35,14 +35,13 @@ std::string label(const Names& people) {
 
 void check_user(Case& one, const std::string& name, bool is_listed, const Heartbeats& latest,
                 int now_ms) {
+  const std::string missing = name + " is not listed, but ";
   std::string reason = "no server's latest heartbeat has that name";
   for (const auto& [server, heartbeat] : latest) {
     if (std::ranges::count(heartbeat.people, name) == 0) continue;
     const int age_ms = now_ms - heartbeat.now_ms;
     reason = server + " reported that name " + std::to_string(age_ms) + " ms ago";
-    if (!is_listed && age_ms < timeout_ms) {
-      one.broken("who-is-there", name + " is not listed, but " + reason);
-    }
+    if (!is_listed && age_ms < timeout_ms) one.broken("who-is-there", missing + reason);
     if (is_listed && age_ms <= timeout_ms) return;
   }
   if (is_listed) one.broken("no-ghosts", name + " is still listed, but " + reason);

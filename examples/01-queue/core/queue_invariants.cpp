@@ -1,6 +1,7 @@
 // What must hold after every step. A violation is a bug in the core, whatever clients and disks
 // did.
 #include <algorithm>
+#include <functional>
 #include <map>
 #include <set>
 #include <string>
@@ -11,8 +12,34 @@ namespace queue {
 
 namespace {
 
-std::string words(const char* before, TaskId id, const char* after) {
-  return std::string(before) + " " + std::to_string(id.value) + " " + after;
+std::string about(TaskId id, const std::string& what) {
+  return "task " + std::to_string(id.value) + " " + what;
+}
+
+std::string after_attempts(const Queue::Task& task) {
+  return " with attempts=" + std::to_string(task.attempts) +
+         " and max_attempts=" + std::to_string(task.max_attempts);
+}
+
+std::string above(const std::string& name, std::uint64_t value, const char* limit,
+                  std::uint64_t most) {
+  return name + " is " + std::to_string(value) + ", above " + limit + "=" + std::to_string(most);
+}
+
+std::string miscounted(const std::string& name, std::uint64_t value, std::uint64_t recount) {
+  return name + " is " + std::to_string(value) + ", but a recount of the tasks gives " +
+         std::to_string(recount);
+}
+
+/// For two unequal sets: the first task that an index has in error, or lacks.
+template <class Entry, class Id = std::identity>
+std::string misindexed(const std::string& name, const std::set<Entry>& index,
+                       const std::set<Entry>& right, Id id = {}) {
+  const auto [has, needs] = std::ranges::mismatch(index, right);
+  if (has == index.end() || (needs != right.end() && *needs < *has)) {
+    return about(std::invoke(id, *needs), "is missing from " + name);
+  }
+  return about(std::invoke(id, *has), "has a stale entry in " + name);
 }
 
 }  // namespace
@@ -27,7 +54,7 @@ core::Violation Queue::check_invariants(bool full) const {
   // A step moves a task three times at the most, and the one that it drops, once. Only a start may
   // move more.
   if (next_lease_ > 1 && touched_.size() > 3 * tasks_.size() + 1) {
-    return "a step remembers the tasks of those before it";
+    return "touched_ still has tasks from earlier steps";
   }
   if (!full) return {};
   for (const auto& [id, task] : tasks_) {
@@ -41,55 +68,76 @@ core::Violation Queue::check_invariants(bool full) const {
 }
 
 core::Violation Queue::check_task(TaskId id, const Task& task) const {
-  if (id >= next_task_) return words("task", id, "has an id that was not given yet");
-  if (completed_.contains(id)) return words("task", id, "is completed, and here");
-  if (!queues_.contains(task.queue)) return words("task", id, "is in no queue");
-  if (task.max_attempts == 0) return words("task", id, "may not be tried at all");
-  if (task.attempts > task.max_attempts) return words("task", id, "was tried too often");
-  if (task.hops > config_.max_hops) return words("task", id, "has changed its queue too often");
+  if (id >= next_task_) return about(id, "has an ID that has not been assigned yet");
+  if (completed_.contains(id)) return about(id, "is in both tasks_ and completed_");
+  if (!queues_.contains(task.queue))
+    return about(id, "is in " + task.queue + ", which does not exist");
+  if (task.max_attempts == 0) return about(id, "has max_attempts=0");
+  if (task.attempts > task.max_attempts)
+    return about(id, "has had too many attempts," + after_attempts(task));
+  if (task.hops > config_.max_hops)
+    return about(id,
+                 "has moved too often: " + above("hops", task.hops, "max_hops", config_.max_hops));
   const bool is_last = task.attempts == task.max_attempts;
   const bool is_first = task.attempts == 0;
   if (const Held* held = std::get_if<Held>(&task.place)) {
-    if (is_first) return words("task", id, "is leased for the 0th time");
+    if (is_first) return about(id, "is leased" + after_attempts(task));
     if (held->token.incarnation > incarnation_) {
-      return words("task", id, "is held under a token of the future");
+      return about(id, "has a lease token from incarnation " +
+                           std::to_string(held->token.incarnation) + ", but the broker is in " +
+                           std::to_string(incarnation_));
     }
     if (!deadlines_.contains({held->period.until, id})) {
-      return words("the lease of task", id, "would never expire");
+      return about(id, "is leased, but the end of its lease is not in deadlines_");
     }
     return {};
   }
   if (const Delayed* delayed = std::get_if<Delayed>(&task.place)) {
-    if (is_last) return words("task", id, "waits for an attempt that it does not have");
+    if (is_last) return about(id, "is waiting for another attempt" + after_attempts(task));
     if (!deadlines_.contains({delayed->period.until, id})) {
-      return words("the delay of task", id, "would never end");
+      return about(id, "is delayed, but the end of its delay is not in deadlines_");
     }
     return {};
   }
   if (std::holds_alternative<Failed>(task.place)) {
-    if (!is_last) return words("task", id, "failed before its last attempt");
+    if (!is_last) return about(id, "is a dead letter" + after_attempts(task));
     return {};
   }
-  if (is_last) return words("task", id, "is to be had, and has no attempt left");
+  if (is_last) return about(id, "is available for another attempt" + after_attempts(task));
   return {};
 }
 
 /// Every task that ever was is live, failed, completed or dropped.
 core::Violation Queue::check_totals() const {
   if (!deadlines_.empty() && deadlines_.begin()->first <= now_.mono) {
-    return words("the deadline of task", deadlines_.begin()->second, "has passed unseen");
+    return about(deadlines_.begin()->second, "has a deadline in the past that was not handled");
   }
   std::uint64_t total = 0;
   for (const auto& [name, queue] : queues_) {
     total += queue.length() + queue.completed + queue.dropped;
   }
-  if (total != next_task_.value - 1) return "tasks have come from nowhere, or gone there";
-  if (waiting_.size() > config_.max_waiting) return "too many lease requests wait";
-  if (queues_.size() > config_.max_queues) return "there are too many queues";
-  if (stored_bytes_ > config_.max_stored_bytes) return "the tasks take too many bytes";
-  if (leases_ > config_.max_leases) return "too many tasks are held";
-  if (keys_.size() > config_.max_keys) return "too many keys are remembered";
-  if (completed_.size() > config_.keep_completed) return "too many completed tasks are kept";
+  if (total != next_task_.value - 1) {
+    return "the queues count " + std::to_string(total) +
+           " live, completed and dropped tasks, but " + std::to_string(next_task_.value - 1) +
+           " were enqueued";
+  }
+  struct Limited {
+    const char* name;
+    std::uint64_t value;
+    const char* limit;
+    std::uint64_t most;
+  };
+  const Limited all[] = {
+      {"the number of long polls", waiting_.size(), "max_waiting", config_.max_waiting},
+      {"the number of queues", queues_.size(), "max_queues", config_.max_queues},
+      {"stored_bytes_", stored_bytes_, "max_stored_bytes", config_.max_stored_bytes},
+      {"the number of leases", leases_, "max_leases", config_.max_leases},
+      {"the number of idempotency keys", keys_.size(), "max_keys", config_.max_keys},
+      {"the size of completed_", completed_.size(), "keep_completed", config_.keep_completed},
+  };
+  for (const auto& [name, value, limit, most] : all) {
+    if (value > most) return above(name, value, limit, most);
+  }
   return {};
 }
 
@@ -113,45 +161,68 @@ core::Violation Queue::check_places() const {
       ++queue.held;
       ++leases_of[held->worker];
       deadlines.insert({held->period.until, id});
-      if (!tokens.insert(held->token).second) return words("task", id, "shares its token");
+      if (!tokens.insert(held->token).second)
+        return about(id, "has the lease token of another task");
     }
   }
   for (const auto& [name, queue] : queues_) {
     const TaskQueue& there = found[name];
-    if (queue.available != there.available) return "queue " + name + " has others to give";
-    if (queue.failed != there.failed) return "queue " + name + " has other dead letters";
-    if (queue.delayed != there.delayed) return "queue " + name + " miscounts its delayed tasks";
-    if (queue.held != there.held) return "queue " + name + " miscounts its leases";
+    if (queue.available != there.available)
+      return misindexed("the available tasks of " + name, queue.available, there.available);
+    if (queue.failed != there.failed)
+      return misindexed("the dead letters of " + name, queue.failed, there.failed);
+    if (queue.delayed != there.delayed)
+      return miscounted("the delayed count of " + name, queue.delayed, there.delayed);
+    if (queue.held != there.held)
+      return miscounted("the held count of " + name, queue.held, there.held);
   }
-  if (stored_bytes != stored_bytes_) return "the tasks' bytes are not what was counted";
-  if (leases_of != leases_of_) return "the workers' leases are not what was counted";
-  if (tokens.size() != leases_) return "the leases are not what was counted";
-  if (deadlines != deadlines_) return "the deadlines are not those of leases and delays";
+  if (stored_bytes != stored_bytes_)
+    return miscounted("stored_bytes_", stored_bytes_, stored_bytes);
+  if (leases_of != leases_of_) {
+    const auto [has, needs] = std::ranges::mismatch(leases_of_, leases_of);
+    const bool lacks =
+        has == leases_of_.end() || (needs != leases_of.end() && needs->first < has->first);
+    const std::string worker = lacks ? needs->first : has->first;
+    return miscounted("the entry of " + worker + " in leases_of_", lacks ? 0 : has->second,
+                      leases_of[worker]);
+  }
+  if (tokens.size() != leases_) return miscounted("leases_", leases_, tokens.size());
+  if (deadlines != deadlines_)
+    return misindexed("deadlines_", deadlines_, deadlines,
+                      &std::pair<core::Instant, TaskId>::second);
   return {};
 }
 
 core::Violation Queue::check_queues() const {
   for (const auto& [name, queue] : queues_) {
     const Settings& settings = queue.settings;
-    if (queue.length() > config_.max_queue_length) return "queue " + name + " is too long";
+    if (queue.length() > config_.max_queue_length)
+      return above("the length of " + name, queue.length(), "max_queue_length",
+                   config_.max_queue_length);
     if (settings.max_length == 0 || settings.max_length > config_.max_queue_length) {
-      return "queue " + name + " has a limit that cannot be";
+      return name + " has max_length=" + std::to_string(settings.max_length) + "; expected 1 to " +
+             std::to_string(config_.max_queue_length);
     }
     if (settings.max_attempts == 0 || settings.max_attempts > config_.max_attempts) {
-      return "queue " + name + " allows a number of attempts that cannot be";
+      return name + " has max_attempts=" + std::to_string(settings.max_attempts) +
+             "; expected 1 to " + std::to_string(config_.max_attempts);
     }
-    if (settings.dead_letters_to == name) return "queue " + name + " sends itself dead letters";
+    if (settings.dead_letters_to == name) return name + " is its own dead-letter queue";
   }
   for (const auto& [worker, count] : leases_of_) {
-    if (count > config_.max_leases_per_worker) return "worker " + worker + " holds too many tasks";
+    if (count > config_.max_leases_per_worker)
+      return above("the lease count of " + worker, count, "max_leases_per_worker",
+                   config_.max_leases_per_worker);
   }
   return {};
 }
 
 core::Violation Queue::check_keys() const {
-  if (keys_by_age_.size() != keys_.size()) return "keys are remembered twice, or not in order";
+  if (keys_by_age_.size() != keys_.size())
+    return "keys_ has " + std::to_string(keys_.size()) +
+           " idempotency keys, but keys_by_age_ has " + std::to_string(keys_by_age_.size());
   for (const auto& [name, task] : keys_) {
-    if (task >= next_task_) return words("task", task, "has a key and was not enqueued");
+    if (task >= next_task_) return about(task, "has an idempotency key, but was never enqueued");
   }
   return {};
 }
@@ -159,11 +230,14 @@ core::Violation Queue::check_keys() const {
 /// Nobody waits for a task that lies there.
 core::Violation Queue::check_waiting() const {
   for (const Waiting& wait : waiting_) {
-    if (wait.until <= now_.mono) return "worker " + wait.command.worker + " waits for too long";
+    if (wait.until <= now_.mono)
+      return "a long poll of " + wait.command.worker + " is still waiting after its deadline";
     const auto queue = queues_.find(wait.command.queue);
     if (queue == queues_.end() || queue->second.available.empty()) continue;
     if (leases_left(wait.command.worker) == 0) continue;
-    return "worker " + wait.command.worker + " waits beside a task to be had";
+    return about(*queue->second.available.begin(), "is available in " + wait.command.queue +
+                                                       ", but a long poll of " +
+                                                       wait.command.worker + " is still waiting");
   }
   return {};
 }

@@ -1,5 +1,7 @@
 # What is asked of the broker in the simulator, whichever core it has.
-lab_library(queue_work_sim SOURCES queue_work.cpp queue_edges.cpp task_story.cpp LINKS queue_client sim)
+lab_library(queue_work_sim
+  SOURCES queue_work.cpp queue_edges.cpp task_story.cpp phrases.cpp difference.cpp explanation.cpp
+  LINKS queue_client sim)
 
 lab_program(queue_sim
   SOURCES queue_sim_main.cpp queue_laws.cpp queue_answers.cpp queue_due.cpp queue_snapshots.cpp
@@ -22,7 +24,12 @@ lab_test(queue_test
           queue_snapshot_test.cpp client_test.cpp client_worker_test.cpp
   LINKS queue_core)
 lab_test(queue_messages_test SOURCES messages_test.cpp LINKS queue_core wire_json)
-lab_test(queue_promises_test SLOW SOURCES promises_test.cpp task_story_test.cpp LINKS queue_core queue_any_sim)
+lab_test(queue_promises_test SLOW
+  SOURCES promises_test.cpp task_story_test.cpp explanation_test.cpp
+  LINKS queue_core queue_any_sim)
+if(TARGET queue_promises_test)
+  target_compile_definitions(queue_promises_test PRIVATE LAB_ROOT="${PROJECT_SOURCE_DIR}")
+endif()
 lab_test(queue_child_test SLOW SOURCES child_queue_test.cpp LINKS queue_core queue_any_sim queue_child)
 if(TARGET queue_child_test)
   target_compile_definitions(queue_child_test PRIVATE LAB_QUEUE_STDIO="$<TARGET_FILE:queue_stdio>")

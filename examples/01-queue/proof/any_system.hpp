@@ -30,7 +30,8 @@ constexpr auto describe(wire::Type<AnyOptions>) {
 }
 
 struct AnyTeller final : TaskTeller<AnyQueue> {
-  AnyTeller(const AnyOptions& options, std::uint64_t task) : TaskTeller(options.queue, task) {}
+  AnyTeller(const AnyOptions& options, std::optional<std::uint64_t> task)
+      : TaskTeller(options.queue, task) {}
 };
 
 struct AnySystem {

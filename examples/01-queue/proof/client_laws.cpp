@@ -7,8 +7,11 @@
 #include "client_wire.hpp"
 #include "core/digest.hpp"
 #include "core/overloaded.hpp"
+#include "difference.hpp"
+#include "phrases.hpp"
 #include "sim/text.hpp"
 #include "wire/wire.hpp"
+#include "words.hpp"
 
 namespace queue {
 
@@ -46,7 +49,7 @@ std::optional<Refusal> refusal_in(const std::expected<Result, core::CallError>& 
 ClientLaws::ClientLaws(const ClientConfig& config) : config_(config) {}
 
 void ClientLaws::broken(const char* law, const std::string& what) {
-  Judge::broken(law, config_.name + ": " + what);
+  Judge::broken(law, config_.name + " " + what);
 }
 
 void ClientLaws::see_step(const core::Now& now, const ClientInput& input, const ClientReady& ready,
@@ -218,7 +221,9 @@ std::optional<ClientLaws::Window> ClientLaws::half_a_lease_after(core::Instant a
 void ClientLaws::see_call(core::RequestId request, const Command& command) {
   if (found()) return;
   if (request.value != last_request_.value + 1 || !connected_) {
-    return broken("client-asks", "a call has the wrong number, or no connection");
+    return broken("client-asks", connected_ ? "sent request ID " + std::to_string(request.value) +
+                                                  " after " + std::to_string(last_request_.value)
+                                            : "sent a request while disconnected");
   }
   last_request_ = request;
   too_soon_ = false;
@@ -226,8 +231,8 @@ void ClientLaws::see_call(core::RequestId request, const Command& command) {
   std::optional<What> what = what_is_asked(command);
   if (!what) {
     return broken(too_soon_ ? "client-pauses" : "client-asks",
-                  "it asks for " + sim::to_brief_text(command) +
-                      (too_soon_ ? " too soon" : ", and nothing calls for it"));
+                  "sent " + sim::to_brief_text(command) +
+                      (too_soon_ ? " before it was due" : ", which matches no pending work"));
   }
   const Lease* const lease = std::get_if<Lease>(&command);
   const milliseconds patience(config_.call_timeout_ms);
@@ -344,7 +349,7 @@ void ClientLaws::see_outcomes(std::span<const Outcome> outcomes) {
   if (std::ranges::equal(outcomes, due)) return;
   const std::vector<Outcome> told(outcomes.begin(), outcomes.end());
   broken("program-told",
-         "its program is told " + sim::to_brief_text(told) + " and not " + sim::to_brief_text(due));
+         "reported a list of outcomes that " + contrast(sim::to_text(told), sim::to_text(due)));
 }
 
 void ClientLaws::see_what_is_left() {
@@ -352,16 +357,20 @@ void ClientLaws::see_what_is_left() {
   const auto is_late = [&](const Window& when) { return when.latest <= now_.mono; };
   for (const Todo& todo : todo_) {
     if (is_late(todo.when)) {
-      return broken("client-asks", "it is time, and it does not ask for what its program wants");
+      return broken("client-asks", "did not send a request that was due, for " +
+                                       sim::to_brief_text(todo.work) + " after " +
+                                       counted(todo.failures, "failure"));
     }
   }
   for (const auto& [lease, task] : at_work_) {
     if (task.extend && is_late(*task.extend)) {
-      return broken("client-asks", "it is time, and it does not ask for more of it");
+      return broken("client-asks", "did not extend " + name_of(lease) + " of " +
+                                       name_of(task.task) + " when that was due");
     }
   }
   if (wants_tasks() && is_late(lease_when_)) {
-    broken("client-asks", "it has a hand free, and asks for no task");
+    broken("client-asks", "did not poll, although it holds " + counted(busy_, "task") +
+                              " with concurrency=" + std::to_string(config_.concurrency));
   }
 }
 
@@ -370,8 +379,8 @@ void ClientLaws::see_silence(bool reconnects) {
       open_, [&](const auto& entry) { return entry.second.give_up_at <= now_.mono; });
   const bool due = connected_ && !gives_up_ && is_silent;
   if (reconnects != due) {
-    broken("client-asks", due ? "it waits for ever for a broker that is silent"
-                              : "it gives up a broker that may still answer");
+    broken("client-asks", due ? "did not reconnect after a request timed out"
+                              : "reconnected although no request had newly timed out");
   }
   gives_up_ = gives_up_ || due;
 }
@@ -394,7 +403,14 @@ void ClientLaws::see_timeout(const Client& client) {
   const std::optional<core::Instant> wakes = client.next_timeout();
   const bool good = wakes && next ? *wakes >= next->earliest && *wakes <= next->latest
                                   : wakes.has_value() == next.has_value();
-  if (!good) broken("client-pauses", "it is to be woken at another time than it ought to be");
+  if (good) return;
+  const auto from_now = [&](core::Instant at) { return sim::to_text(at - now_.mono); };
+  broken("client-pauses",
+         (wakes ? "set next_timeout() to " + from_now(*wakes) + " from now"
+                : "set no next_timeout()") +
+             "; expected " +
+             (next ? from_now(next->earliest) + " to " + from_now(next->latest) + " from now"
+                   : "none"));
 }
 
 std::uint64_t ClientLaws::digest() const {

@@ -417,8 +417,8 @@ bool Promises::has_come_to_its_end(const Task& task) const {
 
 std::optional<std::string> Promises::unserved() const {
   if (!fresh_.empty()) {
-    return "client " + std::to_string(fresh_.begin()->first.value) + " could not store its task " +
-           std::to_string(fresh_.begin()->second);
+    return "client " + std::to_string(fresh_.begin()->first.value) +
+           " could not complete enqueue number " + std::to_string(fresh_.begin()->second);
   }
   if (!judges(Promise::no_task_lost)) return {};
   for (const auto& [id, task] : tasks_) {

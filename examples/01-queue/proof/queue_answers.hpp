@@ -11,6 +11,7 @@
 #include <optional>
 #include <span>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "core/contract.hpp"
@@ -35,6 +36,10 @@ class Answers : public sim::Judge {
   struct Caller {
     core::SessionId session;
     core::RequestId request;
+    std::string_view command;  // its name and its task, for messages
+    std::optional<TaskId> task;
+
+    std::string name() const;
   };
 
   /// A lease request that has found no task.
@@ -47,6 +52,7 @@ class Answers : public sim::Judge {
   /// An answer that is due as soon as the write `after` is durable.
   struct Owed {
     core::WriteSeq after;
+    Caller caller;
     Reply reply;
   };
 
@@ -64,10 +70,13 @@ class Answers : public sim::Judge {
   void see_waiting();
   void see_unasked();
   void see_replies(std::span<const Reply> replies);
+  void see_early_reply(const Reply& reply);
   void see_first_tasks(const Queue& broker, std::size_t most);
   void see_timeout(const Queue& broker);
+  std::string deadline_at(std::optional<core::Instant> at) const;
 
   void expect(const Record& record);
+  std::string grounds_for(const Record& record) const;
   void expect_end_of(TaskId id, ReturnReason reason);
   std::uint32_t pause_of(TaskId id, std::uint32_t attempts);
   void see_spread(std::uint64_t pause, std::uint64_t most);
@@ -121,7 +130,7 @@ class Answers : public sim::Judge {
   core::Now now_;
   std::vector<Record> written_;
   std::size_t expected_ = 0;  // how many of them
-  std::vector<Reply> decided_;
+  std::vector<Owed> decided_;
 };
 
 }  // namespace queue

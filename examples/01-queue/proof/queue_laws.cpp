@@ -6,18 +6,14 @@
 #include "core/digest.hpp"
 #include "core/overloaded.hpp"
 #include "messages_wire.hpp"
+#include "phrases.hpp"
 #include "queue_work.hpp"
 #include "wire/wire.hpp"
+#include "words.hpp"
 
 namespace queue {
 
 namespace {
-
-std::string task_name(TaskId task) { return "task " + std::to_string(task.value); }
-
-std::string lease_name(const LeaseToken& lease) {
-  return "lease " + std::to_string(lease.incarnation) + "-" + std::to_string(lease.number);
-}
 
 /// The tasks of which a broker that carries it out knows nothing more.
 std::vector<TaskId> ended_by(const Command& command) {
@@ -49,7 +45,7 @@ Laws::Laws(const Options& options)
 }
 
 void Laws::broken(const char* law, TaskId task, const std::string& what) {
-  Judge::broken(law, task_name(task) + " " + what, task.value);
+  Judge::broken(law, name_of(task) + " " + what, task.value);
 }
 
 // ---- What clients do and learn ------------------------------------------------------------------
@@ -122,15 +118,15 @@ void Laws::see_answer(const Sent& sent, const Result& result) {
 
 void Laws::see_enqueued(const Enqueue& command, const Enqueued& enqueued) {
   if (enqueued.tasks.size() != command.tasks.size()) {
-    return Judge::broken("no-task-lost",
-                         "an enqueue was acknowledged with too few or too many tasks");
+    return Judge::broken("no-task-lost", "an enqueue of " + counted(command.tasks.size(), "task") +
+                                             " returned " + counted(enqueued.tasks.size(), "ID"));
   }
   for (std::size_t i = 0; i < enqueued.tasks.size(); ++i) {
     const TaskId task = enqueued.tasks[i];
     const NewTask& sent = command.tasks[i];
     const auto [known, is_new] = acknowledged_.insert({task, sent});
     if (!is_new && known->second.key != sent.key) {
-      broken("task-ids-unique", task, "was given to two enqueues");
+      broken("task-ids-unique", task, "is the ID that two different enqueues returned");
     }
     see_stored(sent.payload, task);
   }
@@ -143,18 +139,20 @@ void Laws::see_stored(const core::Bytes& payload, TaskId task) {
   const auto [first, copy] = std::minmax(known->second, task);
   const core::UnixTime forgotten_at = births_[first].at + key_window_;
   if (births_[copy].latest_before >= forgotten_at) return;
-  broken("stored-once", copy, "is a copy of " + task_name(first));
+  broken("stored-once", copy,
+         "duplicates " + name_of(first) + ", whose idempotency key had not expired");
 }
 
 /// A lease was of use. Nobody else may have been told before that the task is theirs.
 void Laws::see_used(const std::optional<LeaseToken>& told, const Holding& held) {
   if (!told) {
-    return broken("stale-lease-refused", held.task, "was never handed out");
+    return broken("stale-lease-refused", held.task,
+                  "was never leased, but the broker accepted " + name_of(held.lease) + " for it");
   }
   if (*told == held.lease) return;
   broken("stale-lease-refused", held.task,
-         "was held under " + lease_name(*told) + ", and " + lease_name(held.lease) +
-             " was of use for it");
+         "was held under " + name_of(*told) + ", but the broker accepted " + name_of(held.lease) +
+             " for it");
 }
 
 void Laws::see_completed(const std::optional<LeaseToken>& told, const Holding& held) {
@@ -167,7 +165,8 @@ void Laws::see_extended(const Holding& held) {
   const auto extension = extensions_.find(held.lease);
   if (told == told_.end() || told->second.token != held.lease) return;
   if (extension == extensions_.end()) {
-    return broken("one-live-lease", held.task, "was extended and nothing written");
+    return broken("one-live-lease", held.task,
+                  "had " + name_of(held.lease) + " extended without a log record");
   }
   if (extension->second.until <= told->second.until) return;
   told->second.grant = extension->second;
@@ -285,7 +284,9 @@ void Laws::see_given_up(TaskId task) {
   const auto told = told_.find(task);
   if (told == told_.end() || !leases_.contains(task)) return;
   if (last_attempt(task) >= told->second.max_attempts) return;
-  broken("attempts-granted", task, "was given up before its last attempt");
+  broken("attempts-granted", task,
+         "became a dead letter after " + std::to_string(last_attempt(task)) + " of " +
+             counted(told->second.max_attempts, "attempt"));
 }
 
 std::optional<sim::Finding> Laws::after_step(core::Instant, core::NodeId, Cores cores) {
@@ -310,12 +311,13 @@ void Laws::see_restart(const Queue& broker) {
   incarnation_ = broker.incarnation();
   for (const auto& [task, sent] : acknowledged_) {
     if (!may_be_gone(task) && !broker.tasks().contains(task)) {
-      broken("survives-restart", task, "was acknowledged, and a restart lost it");
+      broken("survives-restart", task, "was acknowledged, but is missing after a restart");
     }
   }
   for (const TaskId task : gone_) {
     if (broker.tasks().contains(task)) {
-      broken("completed-stays-completed", task, "came back with a restart");
+      broken("completed-stays-completed", task,
+             "was completed or dropped, but is back after a restart");
     }
   }
   // A crash may have undone a lease that nobody was told of.
@@ -355,35 +357,43 @@ void Laws::see_grant(const Queue& broker, const TaskLeased& record) {
   grants_[record.lease] = grant;
   leases_[record.task] = record.lease;
   if (gone_.contains(record.task)) {
-    broken("completed-stays-completed", record.task, "was completed and leased again");
+    broken("completed-stays-completed", record.task, "was leased again after it was completed");
   }
   const auto pause = pauses_.find(record.task);
   if (pause == pauses_.end() || pause->second.incarnation != broker.incarnation()) return;
   if (grant.from < pause->second.from + pause->second.at_least) {
-    broken("pause-kept", record.task, "was leased before its pause was over");
+    broken("pause-kept", record.task,
+           "was leased " + seconds(grant.from - pause->second.from) +
+               " into a delay or backoff of at least " + seconds(pause->second.at_least));
   }
 }
 
 void Laws::see_told(const LeasedTask& lease) {
   const auto granted = grants_.find(lease.lease);
   if (granted == grants_.end()) {
-    return broken("survives-restart", lease.task, "was handed out and that was not written down");
+    return broken("survives-restart", lease.task,
+                  "was delivered with " + name_of(lease.lease) + ", which was never logged");
   }
   const Grant& grant = granted->second;
   if (gone_.contains(lease.task)) {
-    broken("completed-stays-completed", lease.task, "was completed and handed out again");
+    broken("completed-stays-completed", lease.task, "was delivered again after it was completed");
   }
   if (lease.attempt > lease.max_attempts) {
-    broken("attempts-bounded", lease.task, "was handed out too often");
+    broken("attempts-bounded", lease.task,
+           "was delivered as attempt " + std::to_string(lease.attempt) + "; the limit is " +
+               std::to_string(lease.max_attempts));
   }
   const auto enqueued = acknowledged_.find(lease.task);
   if (enqueued != acknowledged_.end()) {
     const NewTask& sent = enqueued->second;
     if (sent.payload != lease.payload) {
-      broken("payload-kept", lease.task, "was handed out with other bytes");
+      broken("payload-kept", lease.task,
+             "was delivered with a different payload than it was enqueued with");
     }
     if (sent.max_attempts != 0 && sent.max_attempts != lease.max_attempts) {
-      broken("attempts-bounded", lease.task, "has other attempts than it was given");
+      broken("attempts-bounded", lease.task,
+             "was enqueued with max_attempts=" + std::to_string(sent.max_attempts) +
+                 ", but its lease has " + std::to_string(lease.max_attempts));
     }
   }
   see_stored(lease.payload, lease.task);
@@ -391,13 +401,13 @@ void Laws::see_told(const LeasedTask& lease) {
   if (before != told_.end()) {
     if (!before->second.nacked && grant.from < before->second.until) {
       broken("one-live-lease", lease.task,
-             "was handed out under " + lease_name(lease.lease) + " while " +
-                 lease_name(before->second.token) + " was running");
+             "was delivered with " + name_of(lease.lease) + " while " +
+                 name_of(before->second.token) + " was still valid");
     }
     const Grant& last = before->second.grant;
     if (last.life == grant.life && lease.attempt <= last.attempt) {
       broken("attempts-counted", lease.task,
-             "was handed out as attempt " + std::to_string(lease.attempt) + " after attempt " +
+             "was delivered as attempt " + std::to_string(lease.attempt) + " after attempt " +
                  std::to_string(last.attempt));
     }
   }
@@ -408,11 +418,16 @@ void Laws::see_told(const LeasedTask& lease) {
 
 std::optional<std::string> Laws::unserved() const {
   if (!fresh_.empty()) {
-    return "client " + std::to_string(fresh_.begin()->first.value) + " could not store its task " +
-           std::to_string(fresh_.begin()->second);
+    return "client " + std::to_string(fresh_.begin()->first.value) +
+           " could not complete enqueue number " + std::to_string(fresh_.begin()->second);
   }
-  if (live_tasks_ > 0) return std::to_string(live_tasks_) + " tasks have not come to their end";
-  return {};
+  if (live_tasks_ == 0) return {};
+  std::string what = "the broker still has " + counted(live_tasks_, "unfinished task");
+  for (const auto& [id, task] : answers_.ledger().tasks()) {
+    if (task.info.state == TaskState::failed || is_spare(task.info.queue)) continue;
+    return what + ", starting with " + name_of(id);
+  }
+  return what;
 }
 
 std::optional<sim::Finding> Laws::at_end(core::Instant, Cores cores) {
@@ -420,7 +435,8 @@ std::optional<sim::Finding> Laws::at_end(core::Instant, Cores cores) {
   for (const auto& [task, sent] : acknowledged_) {
     if (may_be_gone(task)) continue;
     if (cores.front()->tasks().contains(task)) continue;  // a dead letter: nothing else is left
-    broken("no-task-lost", task, "was acknowledged and nobody completed it");
+    broken("no-task-lost", task,
+           "was acknowledged, but disappeared without being completed or dropped");
   }
   return found();
 }

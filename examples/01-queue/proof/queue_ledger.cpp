@@ -8,7 +8,9 @@
 #include "core/digest.hpp"
 #include "core/overloaded.hpp"
 #include "messages_wire.hpp"
+#include "sim/text.hpp"
 #include "wire/wire.hpp"
+#include "words.hpp"
 
 namespace queue {
 
@@ -275,11 +277,11 @@ std::optional<TaskId> Ledger::ended_lease(core::Instant now) const {
   return first->info.task;
 }
 
-std::optional<core::Instant> Ledger::next_end(core::Instant now) const {
-  std::optional<core::Instant> next;
+const Ledger::Task* Ledger::next_to_end(core::Instant now) const {
+  const Task* next = nullptr;
   for (const auto& [id, task] : tasks_) {
     if (!is_held(task) && !is_delayed(now, task)) continue;
-    if (!next || task.until < *next) next = task.until;
+    if (next == nullptr || task.until < next->until) next = &task;
   }
   return next;
 }
@@ -346,6 +348,29 @@ bool Ledger::says_the_same_as(const Ledger& other) const {
   return std::ranges::equal(tasks_, other.tasks_, same_task) && completed_ == other.completed_ &&
          std::ranges::equal(queues_, other.queues_, same_queue) && keys_ == other.keys_ &&
          next_task_ == other.next_task_;
+}
+
+std::map<std::string, std::string> Ledger::contents() const {
+  std::map<std::string, std::string> contents;
+  for (const auto& [id, task] : tasks_) {
+    const bool timed = task.info.not_before || task.info.expires_at;
+    contents[name_of(id)] = sim::to_text(task.info) + " hops=" + std::to_string(task.hops) +
+                            " lease=" + sim::to_text(task.token) +
+                            (timed ? " period=" + sim::to_text(task.whole) : "");
+  }
+  for (const auto& [id, info] : completed_) contents[name_of(id)] = sim::to_text(info);
+  for (const auto& [name, queue] : queues_) {
+    contents["queue " + name] = sim::to_text(queue.settings) +
+                                " completed=" + std::to_string(queue.completed) +
+                                " dropped=" + std::to_string(queue.dropped);
+  }
+  std::uint64_t position = 0;
+  for (const KeyUsed& key : keys_) {
+    contents["the idempotency key of " + name_of(key.task)] =
+        sim::to_text(key) + " position=" + std::to_string(++position);
+  }
+  contents["the ID counter"] = sim::to_text(TasksNumbered{next_task_});
+  return contents;
 }
 
 std::uint64_t Ledger::digest() const {

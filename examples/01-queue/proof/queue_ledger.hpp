@@ -51,8 +51,8 @@ class Ledger {
   const Task* find(TaskId id) const;
   /// The task of the lease that ends first, if it has ended.
   std::optional<TaskId> ended_lease(core::Instant now) const;
-  /// When the next lease or delay ends.
-  std::optional<core::Instant> next_end(core::Instant now) const;
+  /// The task whose lease or delay ends next.
+  const Task* next_to_end(core::Instant now) const;
   /// The oldest task that a worker may have.
   const Task* oldest_to_be_had(core::Instant now, const std::string& queue) const;
   /// How many keys were used at `latest` or before, the oldest first.
@@ -68,6 +68,7 @@ class Ledger {
   std::uint64_t leases_of(const std::string& worker) const;
   Settings settings_of(const std::string& queue) const;
   TaskId next_task() const { return next_task_; }
+  const std::map<TaskId, Task>& tasks() const { return tasks_; }
 
   // For whoever reads a snapshot.
 
@@ -75,6 +76,8 @@ class Ledger {
   void forget_what_is_over(core::Instant now);
   /// Whether both say the same, however they came to know it.
   bool says_the_same_as(const Ledger& other) const;
+  /// Everything that says_the_same_as() compares, in text form and by name, such as "task 7".
+  std::map<std::string, std::string> contents() const;
 
   std::uint64_t digest() const;
 

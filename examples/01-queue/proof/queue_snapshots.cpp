@@ -1,8 +1,13 @@
 #include "queue_snapshots.hpp"
 
+#include <algorithm>
 #include <variant>
 
 #include "core/digest.hpp"
+#include "difference.hpp"
+#include "messages_wire.hpp"
+#include "phrases.hpp"
+#include "words.hpp"
 
 namespace queue {
 
@@ -25,6 +30,33 @@ std::uint64_t stored_size(const Record& record) {
   return enqueued != nullptr ? queue::stored_size(enqueued->payload) : 0;
 }
 
+std::uint64_t live_bytes(const Ledger& ledger) {
+  return ledger.stored_bytes() + record_bytes * (ledger.key_count() + ledger.completed_count());
+}
+
+/// The first thing that a snapshot omits, adds or changes.
+std::string snapshot_error(const Ledger& snapshot, const Ledger& log) {
+  const auto saved = snapshot.contents();
+  const auto logged = log.contents();
+  for (const auto& [name, text] : logged) {
+    if (saved.contains(name)) continue;
+    const auto is_named = [&](const auto& task) { return name_of(task.first) == name; };
+    const auto task = std::ranges::find_if(log.tasks(), is_named);
+    std::string what = "the snapshot omits " + name;
+    if (task != log.tasks().end()) what += " (" + phrase_of(Result(task->second.info)) + ")";
+    return what + ", which is in the log that it replaces";
+  }
+  for (const auto& [name, text] : saved) {
+    if (!logged.contains(name))
+      return "the snapshot has " + name + ", but the log that it replaces does not";
+    if (text == logged.at(name)) continue;
+    const Difference difference = first_difference(text, logged.at(name));
+    return "in the snapshot, " + name + " " + difference.actual +
+           ", but the log that it replaces gives " + difference.expected;
+  }
+  return "the snapshot repeats an idempotency key, or omits a repeated one";
+}
+
 }  // namespace
 
 Snapshots::Snapshots(const Config& config) : config_(config) {}
@@ -45,7 +77,9 @@ void Snapshots::see_step(const Ledger& ledger, bool room, const core::Now& now, 
     if (write.lane == core::Lane::control) continue;
     last_bulk_ = write.seq;
     if (write.kind == core::WriteKind::begin) {
-      if (!is_due(ledger, room)) broken("log-kept-short", "a snapshot was begun too early");
+      if (!is_due(ledger, room)) {
+        broken("log-kept-short", "the broker began a snapshot too early: " + sizes(ledger, room));
+      }
       see_begin(ledger, now, write);
       began = true;
     } else {
@@ -54,10 +88,13 @@ void Snapshots::see_step(const Ledger& ledger, bool room, const core::Now& now, 
     }
   }
   if (pieces != (goes_on ? 1 : 0)) {
-    broken("log-kept-short", "a snapshot has to go on as soon as its last piece is durable");
+    broken("log-kept-short", goes_on ? "a snapshot write became durable, and the broker wrote " +
+                                           counted(pieces, "further chunk") + "; expected 1"
+                                     : "the broker wrote a snapshot chunk without waiting for the "
+                                       "previous one to be durable");
   }
   if (!began && is_due(ledger, room)) {
-    broken("log-kept-short", "the log is too long, and no snapshot was begun");
+    broken("log-kept-short", "the broker did not begin a snapshot: " + sizes(ledger, room));
   }
 }
 
@@ -90,18 +127,22 @@ void Snapshots::read(const core::Now& now, const core::Write<Protocol>& write) {
   for (const Record& record : write.records) {
     const TaskEnqueued* const enqueued = std::get_if<TaskEnqueued>(&record);
     if (enqueued != nullptr && enqueued->task < begun_->read.next_task()) {
-      return broken("snapshot-as-logged", "a snapshot tells of a task twice, or after a later one");
+      return broken("snapshot-as-logged",
+                    "the snapshot has " + name_of(enqueued->task) + " twice, or after a higher ID");
     }
     begun_->read.take(now, record);
   }
 }
 
 void Snapshots::see_piece(const core::Now& now, const core::Write<Protocol>& write) {
-  if (!begun_) return broken("log-kept-short", "a snapshot goes on that was not begun");
+  if (!begun_)
+    return broken("log-kept-short", "the broker wrote a chunk without beginning a snapshot");
   read(now, write);
   if (write.kind == core::WriteKind::commit) return see_commit(write);
   if (begun_->is_short || write.records.empty()) {
-    return broken("log-kept-short", "a snapshot is written in smaller pieces than it may be");
+    return broken("log-kept-short",
+                  "a snapshot chunk is empty, or follows one that was smaller than chunk_bytes=" +
+                      std::to_string(config_.chunk_bytes));
   }
   std::uint64_t before_the_last = 0;
   std::uint64_t bytes = 0;
@@ -111,17 +152,21 @@ void Snapshots::see_piece(const core::Now& now, const core::Write<Protocol>& wri
   }
   begun_->is_short = bytes < config_.chunk_bytes;
   if (before_the_last >= config_.chunk_bytes) {
-    broken("log-kept-short", "a piece of a snapshot is larger than it may be");
+    broken("log-kept-short",
+           "a snapshot chunk already had " + counted(before_the_last, "byte") +
+               " before its last record, with chunk_bytes=" + std::to_string(config_.chunk_bytes));
   }
 }
 
 void Snapshots::see_commit(const core::Write<Protocol>& write) {
   if (write.covers != begun_->covers) {
-    broken("snapshot-as-logged",
-           "a snapshot stands for another part of the log than it was cut from");
+    broken("snapshot-as-logged", "the snapshot claims to cover the log up to write " +
+                                     std::to_string(write.covers.value) +
+                                     ", but it was taken after write " +
+                                     std::to_string(begun_->covers.value));
   }
   if (!begun_->read.says_the_same_as(begun_->cut)) {
-    broken("snapshot-as-logged", "a snapshot says something else than the log in its place");
+    broken("snapshot-as-logged", snapshot_error(begun_->read, begun_->cut));
   }
   begun_.reset();
 }
@@ -130,10 +175,16 @@ void Snapshots::see_commit(const core::Write<Protocol>& write) {
 /// worth it only while it is small.
 bool Snapshots::is_due(const Ledger& ledger, bool room) const {
   if (begun_) return false;
-  const std::uint64_t live =
-      ledger.stored_bytes() + record_bytes * (ledger.key_count() + ledger.completed_count());
+  const std::uint64_t live = live_bytes(ledger);
   if (!room && live > config_.snapshot_bytes) return false;
   return log_bytes_ >= config_.snapshot_bytes + live;
+}
+
+std::string Snapshots::sizes(const Ledger& ledger, bool room) const {
+  return "the log has " + counted(log_bytes_, "byte") + " and the live data " +
+         std::to_string(live_bytes(ledger)) +
+         ", with snapshot_bytes=" + std::to_string(config_.snapshot_bytes) +
+         (room ? "" : "; the disk is full") + (begun_ ? "; another snapshot is in progress" : "");
 }
 
 std::uint64_t Snapshots::digest() const {

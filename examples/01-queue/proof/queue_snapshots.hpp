@@ -39,6 +39,7 @@ class Snapshots : public sim::Judge {
   void see_piece(const core::Now& now, const core::Write<Protocol>& write);
   void see_commit(const core::Write<Protocol>& write);
   bool is_due(const Ledger& ledger, bool room) const;
+  std::string sizes(const Ledger& ledger, bool room) const;
 
   Config config_;
   std::uint64_t log_bytes_ = 0;  // since the last snapshot was begun

@@ -179,6 +179,7 @@ Options Workload::draw_options(core::Prng& prng) {
   if (is_tight) draw_limits(options, prng);
   const bool is_stubborn = prng.below(16) == 0;
   if (is_stubborn) draw_many_attempts(options, prng);
+  options.mixed_timeouts = prng.below(4) == 2 ? 1 : 0;
   return options;
 }
 
@@ -232,6 +233,12 @@ ClientConfig Workload::client_config(const Options& options, sim::ClientId id) {
   config.concurrency = id.value <= options.workers ? options.concurrency : 0;
   config.visibility_ms = options.visibility_ms;
   config.wait_ms = options.wait_ms;
+  if (options.mixed_timeouts != 0) {
+    // With equal timeouts, deadlines fall in the order of their requests, which hides bugs.
+    const std::uint32_t rank = (id.value - 1) % 3;
+    config.visibility_ms -= rank * (options.visibility_ms / 8);
+    config.wait_ms /= 1 + rank;
+  }
   config.extend = options.extend != 0;
   config.retry_ms = 200;
   config.retry_max_ms = 3'000;

@@ -85,6 +85,7 @@ struct Options {
   std::uint32_t max_attempts = 100;
   std::uint32_t max_unsent = 1'000;  // a client's own, and so is the next
   std::uint32_t max_acks = 100;
+  std::uint32_t mixed_timeouts = 0;  // 1: each worker has its own wait_ms and visibility_ms
 };
 
 constexpr auto describe(wire::Type<Options>) {
@@ -125,7 +126,8 @@ constexpr auto describe(wire::Type<Options>) {
       wire::field<36>("max_delay_ms", &Options::max_delay_ms),
       wire::field<37>("max_attempts", &Options::max_attempts),
       wire::field<38>("max_unsent", &Options::max_unsent),
-      wire::field<39>("max_acks", &Options::max_acks));
+      wire::field<39>("max_acks", &Options::max_acks),
+      wire::field<40>("mixed_timeouts", &Options::mixed_timeouts));
 }
 
 struct Workload {

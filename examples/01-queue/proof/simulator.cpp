@@ -3,6 +3,7 @@
 
 #include "any_system.hpp"
 #include "client_wire.hpp"
+#include "explanation.hpp"
 #include "system.hpp"
 #include "system/simulator.hpp"
 
@@ -26,6 +27,13 @@ sim::Program Definition::simulator(std::uint32_t checked, std::string flags) {
   AnySystem::judge(checked);
   sim::Program program = sys::simulator<AnySystem>(all_promises, checked, std::move(flags));
   program.draw_plan = draw_plan;
+  program.narrate = [](const sim::Plan& plan, const sim::Finding& finding) {
+    sim::Account account = narrate<AnySystem>(plan, finding);
+    // Without a rule, the explanation quotes the promise.
+    if (std::ranges::count(all_promises, finding.checker, &sim::Promise::name) > 0)
+      account.rule.clear();
+    return account;
+  };
   return program;
 }
 

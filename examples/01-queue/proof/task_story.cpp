@@ -6,6 +6,7 @@
 
 #include "core/overloaded.hpp"
 #include "messages_wire.hpp"
+#include "phrases.hpp"
 #include "words.hpp"
 
 namespace queue {
@@ -26,23 +27,11 @@ std::optional<Holding> holding_of(const Command& command, TaskId task) {
 }
 
 bool names(const Command& command, TaskId task) {
-  return std::visit(
-      [&]<class T>(const T& held) {
-        if constexpr (requires { held.task; }) return held.task == task;
-        return holding_of(command, task).has_value();
-      },
-      command);
+  return task_in(command) == task || holding_of(command, task).has_value();
 }
 
 bool tells_of(const std::vector<Record>& records, TaskId task) {
-  return std::ranges::any_of(records, [&](const Record& record) {
-    return std::visit(
-        [&](const auto& held) {
-          if constexpr (requires { held.task; }) return held.task == task;
-          return false;
-        },
-        record);
-  });
+  return std::ranges::any_of(records, [&](const Record& one) { return task_in(one) == task; });
 }
 
 std::vector<core::Bytes> payloads_of(const Enqueue& enqueue) {
@@ -50,8 +39,6 @@ std::vector<core::Bytes> payloads_of(const Enqueue& enqueue) {
   for (const NewTask& task : enqueue.tasks) payloads.push_back(task.payload);
   return payloads;
 }
-
-std::string refused(Refusal reason) { return "refused, " + std::string(wire::name_of(reason)); }
 
 }  // namespace
 
@@ -66,34 +53,26 @@ void TaskStory::see_connect(sim::ClientId client, core::SessionId session) {
 }
 
 std::string TaskStory::words_of(const Command& command) {
-  const std::string name = queue::name_of(task_);
+  if (follows_all_) return phrase_of(command);
+  if (const Enqueue* enqueue = std::get_if<Enqueue>(&command)) {
+    const bool again =
+        !enqueue->tasks.empty() && !sent_.insert(enqueue->tasks.front().payload).second;
+    return "enqueues " + queue::name_of(task_) + " in " + enqueue->queue + (again ? " again" : "");
+  }
+  const AckMany* acks = std::get_if<AckMany>(&command);
   const auto held = holding_of(command, task_);
-  const std::string under = held ? " with " + queue::name_of(held->lease) : "";
-  return std::visit(core::Overloaded{
-                        [&](const Enqueue& enqueue) {
-                          const bool again = !enqueue.tasks.empty() &&
-                                             !sent_.insert(enqueue.tasks.front().payload).second;
-                          return "enqueues " + name + " in " + enqueue.queue +
-                                 (again ? " again" : "");
-                        },
-                        [&](const Nack&) { return "nacks " + name + under; },
-                        [&](const Extend&) { return "extends " + name + under; },
-                        [&](const Look&) { return "looks up " + name; },
-                        [&](const RetryDead&) { return "retries " + name + ", a dead letter"; },
-                        [&](const DropDead&) { return "drops " + name + ", a dead letter"; },
-                        [&](const auto&) { return "acks " + name + under; },
-                    },
-                    command);
+  return phrase_of(acks != nullptr && held ? Ack{acks->queue, *held} : command);
 }
 
 bool TaskStory::concerns(const Call& call) const {
-  return call.gave_task || std::holds_alternative<Enqueue>(call.command) ||
+  return follows_all_ || call.gave_task || std::holds_alternative<Enqueue>(call.command) ||
          names(call.command, task_);
 }
 
 /// Which task an enqueue is about comes out when it is answered.
 void TaskStory::say_of(const Call& call, core::Instant at, std::string words) {
-  if (const Enqueue* enqueue = std::get_if<Enqueue>(&call.command)) {
+  const Enqueue* enqueue = std::get_if<Enqueue>(&call.command);
+  if (enqueue != nullptr && !follows_all_) {
     lines_.push_back({at, std::move(words), If::same_bytes, payloads_of(*enqueue)});
   } else if (concerns(call)) {
     say(at, std::move(words));
@@ -140,6 +119,7 @@ void TaskStory::see_outcome(sim::ClientId client, const Outcome& outcome) {
 /// Where it has to do with the task: it works on it, or waits for an answer about it.
 void TaskStory::say_of_client(core::Instant at, sim::ClientId client, const std::string& what) {
   const std::string words = name_of(client) + " " + what;
+  if (follows_all_) return say(at, words);
   if (at_work_.contains(client)) {
     return say(at, words + " while holding " + queue::name_of(task_));
   }
@@ -152,7 +132,7 @@ void TaskStory::say_of_client(core::Instant at, sim::ClientId client, const std:
 
 void TaskStory::see_disconnect(core::Instant at, sim::ClientId client) {
   pass(at);
-  if (at_work_.contains(client)) say_of_client(at, client, "loses its connection");
+  if (follows_all_ || at_work_.contains(client)) say_of_client(at, client, "loses its connection");
 }
 
 void TaskStory::see_client_crash(core::Instant at, sim::ClientId client) {
@@ -181,12 +161,39 @@ void TaskStory::see_node_down(core::Instant at) {
 void TaskStory::see_start(core::Instant at, const core::Start<Protocol>& start) {
   if (!std::exchange(has_started_, true)) return;
   bool is_there = tells_of(start.recovered.snapshot, task_);
+  std::uint64_t logged = 0;
   for (const auto& write : start.recovered.log) {
     is_there = is_there || tells_of(write.records, task_);
+    logged += write.records.size();
   }
-  std::string words = "the broker restarts; its disk ";
-  words += (is_there ? "has a record of " : "has no record of ") + queue::name_of(task_);
+  std::string words = "the broker restarts";
+  if (!follows_all_) {
+    words += is_there ? "; its disk has a record of " : "; its disk has no record of ";
+    words += queue::name_of(task_);
+  }
   lines_.push_back({at, std::move(words), If::to_the_end});
+  const std::uint64_t saved = start.recovered.snapshot.size();
+  detail(at, "it replays " +
+                 (saved == 0 ? "" : "a snapshot of " + counted(saved, "record") + ", then ") +
+                 counted(logged, "log record"));
+  for (Line& line : lines_) {
+    if (line.when == If::snapshot) line.when = If::detail;
+  }
+}
+
+void TaskStory::see_write(core::Instant at, const core::Write<Protocol>& write) {
+  if (write.lane == core::Lane::control) {
+    for (const Record& record : write.records) {
+      if (!follows_all_ && task_in(record) != task_) continue;
+      if (const auto* task = std::get_if<TaskEnqueued>(&record)) logged_.insert(task->payload);
+      lines_.push_back({at, "the broker logs " + phrase_of(record), If::logged});
+    }
+  } else if (write.kind == core::WriteKind::begin) {
+    std::erase_if(lines_, [](const Line& line) { return line.when == If::snapshot; });
+    lines_.push_back({at, "the broker begins a snapshot", If::snapshot});
+  } else if (write.kind == core::WriteKind::commit) {
+    lines_.push_back({at, "the broker commits the snapshot", If::snapshot});
+  }
 }
 
 TaskStory::Call* TaskStory::find(core::SessionId session, core::RequestId request) {
@@ -223,7 +230,9 @@ void TaskStory::see_reply(core::Instant at, const core::Now& now,
   if (call->reached_at && is_of_holder(call->command) && holder_->asked_of_it > 0) {
     --holder_->asked_of_it;
   }
-  if (const Enqueued* enqueued = std::get_if<Enqueued>(&reply.result)) {
+  if (follows_all_) {
+    say(at, "the broker replies to " + name_of(call->client) + ": " + phrase_of(reply.result));
+  } else if (const Enqueued* enqueued = std::get_if<Enqueued>(&reply.result)) {
     see_enqueued(at, *call, *enqueued);
   } else if (const Leased* leased = std::get_if<Leased>(&reply.result)) {
     for (const LeasedTask& task : leased->tasks) see_leased(at, now, *call, task);
@@ -312,13 +321,10 @@ std::string TaskStory::see_result(const Call& call, const Result& result) {
             if (std::ranges::count(acked.done, task_) > 0) return see_done(call);
             const auto other = std::ranges::find(acked.refused, task_, &RefusedAck::task);
             return other == acked.refused.end() ? "no result for this task"
-                                                : refused(other->reason);
+                                                : phrase_of(Result(Refused{other->reason}));
           },
-          [](const TaskInfo& info) {
-            return std::string(wire::name_of(info.state)) + ", " + std::to_string(info.attempts) +
-                   " of " + std::to_string(info.max_attempts) + " attempts used";
-          },
-          [](const Refused& refusal) { return refused(refusal.reason); },
+          [&](const TaskInfo&) { return phrase_of(result); },
+          [&](const Refused&) { return phrase_of(result); },
           [](const auto&) { return std::string("a result of the wrong type"); },
       },
       result);
@@ -348,15 +354,36 @@ void TaskStory::see_fault(core::Instant at, const sim::Line& line) {
                    aside(at, "the broker is paused for " + seconds(pause.lasts));
                  },
                  [&](const sim::ClockJump& jump) {
-                   if (!holder_) return;  // it matters to a lease
                    const bool is_back = jump.by < core::Duration(0);
-                   aside(at, "the broker's wall clock is set " +
-                                 seconds(is_back ? -jump.by : jump.by) +
-                                 (is_back ? " back" : " ahead"));
+                   lines_.push_back({at,
+                                     "the broker's wall clock is set " +
+                                         seconds(is_back ? -jump.by : jump.by) +
+                                         (is_back ? " back" : " ahead"),
+                                     holder_ ? If::amid : If::detail});  // it matters to a lease
                  },
-                 [](const auto&) {},  // it shows, where it matters, in what is told anyway
+                 [&](const auto&) { see_disk_fault(at, line.action); },
              },
              line.action);
+}
+
+/// Other faults show in their effects, such as a crash or a lost connection.
+void TaskStory::see_disk_fault(core::Instant at, const sim::Action& action) {
+  const auto* crash = std::get_if<sim::Crash>(&action);
+  if (crash != nullptr && crash->power) {
+    detail(at, crash->at_sync ? "the power will fail during the broker's next fsync"
+                              : "the power fails");
+  } else if (std::holds_alternative<sim::HalfDone>(action)) {
+    detail(at, "the power will fail just after the broker next renames or removes a file");
+  } else if (std::holds_alternative<sim::BitFlip>(action)) {
+    detail(at, "the power fails, and a bit flips on the broker's disk");
+  } else if (std::holds_alternative<sim::SyncError>(action)) {
+    detail(at, "the broker's next fsync will return an error");
+  } else if (const auto* full = std::get_if<sim::DiskFull>(&action)) {
+    detail(at, "the broker's disk is full for " + seconds(full->lasts));
+  } else if (const auto* slow = std::get_if<sim::SlowDisk>(&action)) {
+    detail(at, "the broker's disk is " + std::to_string(slow->factor) + " times slower for " +
+                   seconds(slow->lasts));
+  }
 }
 
 void TaskStory::see_finding(core::Instant at, const sim::Finding& finding) {
@@ -366,11 +393,27 @@ void TaskStory::see_finding(core::Instant at, const sim::Finding& finding) {
 
 // ---- Its end ------------------------------------------------------------------------------------
 
-bool TaskStory::is_told(const Line& line) const {
-  return line.when != If::same_bytes ||
-         std::ranges::any_of(line.payloads,
-                             [&](const core::Bytes& one) { return payloads_.contains(one); });
+bool TaskStory::is_own(const Line& line) {
+  return line.when == If::always || line.when == If::same_bytes || line.when == If::logged;
 }
+
+/// By time, from the first line about the task.
+std::vector<TaskStory::Line> TaskStory::selected(bool with_details) const {
+  const auto is_its_payload = [&](const core::Bytes& payload) {
+    return payloads_.contains(payload) || (with_details && logged_.contains(payload));
+  };
+  std::vector<Line> told;
+  std::ranges::copy_if(lines_, std::back_inserter(told), [&](const Line& line) {
+    if (line.when == If::same_bytes) return std::ranges::any_of(line.payloads, is_its_payload);
+    return with_details ||
+           (line.when != If::logged && line.when != If::detail && line.when != If::snapshot);
+  });
+  std::ranges::stable_sort(told, {}, &Line::at);
+  if (!follows_all_) told.erase(told.begin(), std::ranges::find_if(told, is_own));
+  return told;
+}
+
+std::vector<std::string> TaskStory::explanation() const { return formatted(selected(true)); }
 
 std::expected<std::vector<std::string>, std::string> TaskStory::lines() const {
   if (!known_.contains(task_)) {
@@ -381,19 +424,16 @@ std::expected<std::vector<std::string>, std::string> TaskStory::lines() const {
                            " in this run: the broker reported " + std::to_string(known_.size()) +
                            " tasks" + range);
   }
-  std::vector<Line> told;
-  std::ranges::copy_if(lines_, std::back_inserter(told),
-                       [&](const Line& line) { return is_told(line); });
-  std::ranges::stable_sort(told, {}, &Line::at);
-  const auto is_own = [](const Line& line) {
-    return line.when == If::always || line.when == If::same_bytes;
-  };
+  std::vector<Line> told = selected(false);
   const auto ends_it = [&](const Line& line) {
     return is_own(line) || (broken_at_ && line.when == If::to_the_end);
   };
-  told.erase(told.begin(), std::ranges::find_if(told, is_own));
   if (broken_at_) std::erase_if(told, [&](const Line& line) { return line.at > *broken_at_; });
   while (!told.empty() && !ends_it(told.back())) told.pop_back();
+  return formatted(told);
+}
+
+std::vector<std::string> TaskStory::formatted(const std::vector<Line>& told) {
   std::vector<std::string> lines;
   const std::size_t width = told.empty() ? 0 : time_of(told.back().at).size();
   for (const Line& line : told) {

@@ -6,6 +6,9 @@
 //
 // and nothing that does not concern that task. It is told by what clients ask and the broker
 // answers, so it can be told of any core.
+//
+// The explanation of a violation adds the broker's side: log records, snapshots and disk faults. If
+// the violation names no task, it covers every request.
 #pragma once
 
 #include <cstdint>
@@ -30,7 +33,9 @@ namespace queue {
 
 class TaskStory {
  public:
-  TaskStory(const Options& options, TaskId task) : workers_(options.workers), task_(task) {}
+  /// Without a task it follows all of them, for explanation() only.
+  TaskStory(const Options& options, std::optional<TaskId> task)
+      : workers_(options.workers), follows_all_(!task), task_(task.value_or(TaskId{})) {}
 
   void see_connect(sim::ClientId client, core::SessionId session);
   void see_call(core::Instant at, sim::ClientId client, const core::Call<ClientProtocol>& call);
@@ -41,6 +46,7 @@ class TaskStory {
   void see_client_crash(core::Instant at, sim::ClientId client);
   void see_node_down(core::Instant at);
   void see_input(core::Instant at, const core::Input<Protocol>& input);
+  void see_write(core::Instant at, const core::Write<Protocol>& write);
   void see_reply(core::Instant at, const core::Now& now, const core::Reply<Protocol>& reply);
   void see_fault(core::Instant at, const sim::Line& line);
   void see_heal(core::Instant at) {
@@ -51,6 +57,9 @@ class TaskStory {
   /// Its lines, by time. The error is a sentence: the broker never spoke of such a task.
   std::expected<std::vector<std::string>, std::string> lines() const;
 
+  /// The same lines with the broker's side, up to the last event seen.
+  std::vector<std::string> explanation() const;
+
  private:
   /// When a line is told.
   enum class If : std::uint8_t {
@@ -58,6 +67,9 @@ class TaskStory {
     same_bytes,  // the task that was enqueued with one of these payloads is the one
     amid,        // it explains what lies around it: only between two others
     to_the_end,  // the same; and after them, where a promise about the task is broken
+    logged,      // only in an explanation: a record about the task
+    detail,      // only in an explanation: another event at the broker
+    snapshot,    // a detail that the next snapshot replaces, unless the broker restarts first
   };
 
   struct Line {
@@ -93,9 +105,14 @@ class TaskStory {
   void aside(core::Instant at, std::string words) {
     lines_.push_back({at, std::move(words), If::amid});
   }
+  void detail(core::Instant at, std::string words) {
+    lines_.push_back({at, std::move(words), If::detail});
+  }
   void say_of(const Call& call, core::Instant at, std::string words);
   bool concerns(const Call& call) const;
-  bool is_told(const Line& line) const;
+  static bool is_own(const Line& line);
+  std::vector<Line> selected(bool with_details) const;
+  static std::vector<std::string> formatted(const std::vector<Line>& told);
   std::string name_of(sim::ClientId client) const;
   Call* find(core::SessionId session, core::RequestId request);
   void say_of_client(core::Instant at, sim::ClientId client, const std::string& what);
@@ -103,6 +120,7 @@ class TaskStory {
 
   std::string words_of(const Command& command);
   void see_start(core::Instant at, const core::Start<Protocol>& start);
+  void see_disk_fault(core::Instant at, const sim::Action& action);
   void see_request(core::Instant at, const core::Request<Protocol>& request);
   void see_enqueued(core::Instant at, const Call& call, const Enqueued& enqueued);
   void see_leased(core::Instant at, const core::Now& now, Call& call, const LeasedTask& leased);
@@ -112,10 +130,12 @@ class TaskStory {
   bool is_of_holder(const Command& command) const;
 
   std::uint32_t workers_;  // the first so many clients are called workers
+  bool follows_all_;
   TaskId task_;
   std::vector<Line> lines_;
   std::set<TaskId> known_;          // of which the broker spoke
   std::set<core::Bytes> payloads_;  // with which the task was enqueued: one, unless ids come again
+  std::set<core::Bytes> logged_;    // with which the broker logged it, acknowledged or not
   std::set<core::Bytes> sent_;      // by anybody
   std::map<core::SessionId, Caller> sessions_;
   std::map<sim::ClientId, std::uint32_t> lives_;
@@ -135,9 +155,11 @@ class TaskTeller : public sim::Observer<C, Client> {
  public:
   static constexpr std::string_view subject = "task";
 
-  TaskTeller(const Options& options, std::uint64_t task) : story_(options, TaskId{task}) {}
+  TaskTeller(const Options& options, std::optional<std::uint64_t> task)
+      : story_(options, task.transform([](std::uint64_t id) { return TaskId{id}; })) {}
 
   std::expected<std::vector<std::string>, std::string> story() const { return story_.lines(); }
+  std::vector<std::string> explanation() const { return story_.explanation(); }
 
   void on_connect(core::Instant, sim::ClientId client, core::SessionId session) override {
     story_.see_connect(client, session);
@@ -165,12 +187,16 @@ class TaskTeller : public sim::Observer<C, Client> {
                const core::Input<Protocol>& input, const core::Ready<Protocol>& ready,
                typename Base::Cores) override {
     story_.see_input(at, input);
+    for (; writes_seen_ < ready.writes.size(); ++writes_seen_) {
+      story_.see_write(at, ready.writes[writes_seen_]);
+    }
     for (; replies_seen_ < ready.replies.size(); ++replies_seen_) {
       story_.see_reply(at, now, ready.replies[replies_seen_]);
     }
   }
   void on_ready(core::Instant, core::NodeId, const core::Ready<Protocol>&,
                 typename Base::Cores) override {
+    writes_seen_ = 0;
     replies_seen_ = 0;
   }
   void on_heal(core::Instant at, std::span<const core::NodeId>) override { story_.see_heal(at); }
@@ -181,7 +207,8 @@ class TaskTeller : public sim::Observer<C, Client> {
 
  private:
   TaskStory story_;
-  std::size_t replies_seen_ = 0;  // of this turn
+  std::size_t writes_seen_ = 0;  // of this turn
+  std::size_t replies_seen_ = 0;
 };
 
 }  // namespace queue

@@ -7,6 +7,7 @@
 #include <chrono>
 #include <expected>
 #include <map>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -35,7 +36,7 @@ core::Instant at(core::Duration since_start) { return core::Instant(since_start)
 /// A run that is told to the story of task 7. Each client has one session, of its own number.
 class Told {
  public:
-  Told() {
+  explicit Told(std::optional<TaskId> task = seven) : story_(two_workers(), task) {
     for (const sim::ClientId client : {ann, bob, pat}) {
       story_.see_connect(client, core::SessionId{client.value});
     }
@@ -94,6 +95,14 @@ class Told {
     return Leased{{{seven, token, attempt, 5, core::UnixTime(until), core::Bytes(payload)}}};
   }
 
+  void writes(core::Duration when, core::WriteKind kind, std::vector<Record> records = {}) {
+    core::Write<Protocol> write;
+    write.lane = records.empty() ? core::Lane::bulk : core::Lane::control;
+    write.kind = kind;
+    write.records = std::move(records);
+    story_.see_write(at(when), write);
+  }
+
   Lines lines() const { return story_.lines().value_or(Lines{}); }
 
   /// What came after begin().
@@ -109,7 +118,7 @@ class Told {
     return options;
   }
 
-  TaskStory story_{two_workers(), seven};
+  TaskStory story_;
   std::uint64_t last_request_ = 0;
   std::map<core::RequestId, Command> commands_;
   std::size_t begun_ = 0;
@@ -327,6 +336,54 @@ TEST(TaskStory, SaysThatTheRunHasNoSuchTask) {
             "there is no task 7 in this run: the broker reported 1 tasks, 8 to 8");
 }
 
+TEST(TaskStory, AnExplanationAddsTheTasksRecordsAndTheLatestSnapshot) {
+  Told run;
+  run.asks(1s, pat, Told::enqueue("letter"));  // never acknowledged
+  run.writes(1s, {}, {TaskEnqueued{seven, "mail", core::Bytes("letter"), {}, 500, 3, 0}});
+  run.writes(2s, core::WriteKind::begin);
+  run.writes(2s, core::WriteKind::commit);
+  run.writes(3s, {}, {TaskMoved{seven, "junk", ReturnReason::nacked}, TaskDropped{eight}});
+  run.writes(4s, core::WriteKind::begin);
+  run.story().see_fault(at(5s), {{}, 0, sim::ClockJump{core::NodeId{1}, -3s}});
+  run.story().see_fault(at(6s), {{}, 0, sim::DiskFull{core::NodeId{1}, 2s}});
+  EXPECT_EQ(run.story().explanation(),
+            (Lines{"1.000 s  producer-3 enqueues task 7 in mail",
+                   "1.000 s  the broker logs task_enqueued: task 7 is in mail with 3 attempts, "
+                   "delayed 500 ms",
+                   "3.000 s  the broker logs task_moved: task 7 moves to junk after a nack",
+                   "4.000 s  the broker begins a snapshot",
+                   "5.000 s  the broker's wall clock is set 3.000 s back",
+                   "6.000 s  the broker's disk is full for 2.000 s"}));
+}
+
+TEST(TaskStory, TheBrokersSideIsOnlyInExplanations) {
+  Told run;
+  run.begin();
+  run.writes(3s, {}, {TaskCompleted{seven, {}}});
+  run.writes(3s, core::WriteKind::begin);
+  run.story().see_fault(at(3s), {{}, 0, sim::DiskFull{core::NodeId{1}, 2s}});
+  run.asked(4s, ann, Ack{"mail", {seven, first}}, Done{});
+  EXPECT_EQ(run.later(), (Lines{"4.000 s  worker-1 acks task 7 with lease 1-1",
+                                "4.000 s  the broker replies to worker-1: done"}));
+}
+
+TEST(TaskStory, WithoutATaskAnExplanationCoversEveryRequest) {
+  Told run(std::nullopt);
+  run.story().see_input(at(0s), core::Start<Protocol>{});
+  run.asked(1s, pat, Told::enqueue("parcel"), Enqueued{{eight}});
+  run.asked(2s, bob, Lease{"junk", "", 2, 3'000, 400}, Leased{});
+  run.story().see_node_down(at(3s));
+  run.story().see_input(at(4s), core::Start<Protocol>{});
+  EXPECT_EQ(
+      run.story().explanation(),
+      (Lines{"1.000 s  producer-3 enqueues 1 task in mail",
+             "1.000 s  the broker replies to producer-3: stored as task 8",
+             "2.000 s  worker-2 long-polls junk for 400 ms, to lease up to 2 tasks for 3000 ms",
+             "2.000 s  the broker replies to worker-2: leased no task",
+             "3.000 s  the broker crashes", "4.000 s  the broker restarts",
+             "4.000 s  it replays 0 log records"}));
+}
+
 // ---- Whole runs ---------------------------------------------------------------------------------
 
 class StoryOfARun : public testing::Test {
@@ -359,6 +416,15 @@ TEST_F(StoryOfARun, FitsIntoAHundredColumnsInOrder) {
       for (const std::string& line : story->lines) EXPECT_LE(line.size(), 100U) << line;
     }
   }
+}
+
+TEST_F(StoryOfARun, AnExplanationFollowsTheTaskThatTheViolationNames) {
+  const sim::Account account = program_.narrate(
+      *program_.draw_plan(0, {}), {"invariants", "node 1: task 2 has max_attempts=0"});
+  ASSERT_FALSE(account.events.empty());
+  EXPECT_TRUE(account.events.front().contains(" enqueues task 2 ")) << account.events.front();
+  EXPECT_TRUE(account.rule.contains("check_invariants")) << account.rule;
+  EXPECT_TRUE(account.reading.starts_with("src/fundamentals/")) << account.reading;
 }
 
 TEST_F(StoryOfARun, SaysThatThereIsNoSuchTask) {

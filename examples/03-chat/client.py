@@ -270,7 +270,7 @@ class Room:
             self.log, self.last, self.newest = told["log"], told["first"] - 1, told["last"]
             self.is_there, self.waiting_since = True, None
             if told["anew"] and "seen" in first:
-                first["seen"] = min(first["seen"], told["last"])  # a restored backup may contain it
+                first["seen"] = 0  # it may have any number in the new log
             self.say_first()
         elif told["type"] == "message":
             if told["number"] <= self.last:

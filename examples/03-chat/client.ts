@@ -224,7 +224,7 @@ class Room {
     clearTimeout(this.requestTimer);
     if (this.log !== undefined && (this.log !== log || last < this.last)) {
       show("-- the room was reset: earlier messages may be lost");
-      for (const say of this.pending) say.seen &&= Math.min(say.seen, last); // a restored backup may contain it
+      for (const say of this.pending) say.seen &&= 0; // it may have any number in the new log
     } else if (this.log === log && first > this.last + 1) {
       show(`-- ${first - this.last - 1} messages are no longer available`);
     }

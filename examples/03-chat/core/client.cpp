@@ -102,15 +102,15 @@ void Client::on_result(const core::Now& now, const Result& result, ClientReady& 
              result);
 }
 
-/// After a reset, numbers start over. But a restored backup may contain a message that was already
-/// sent, so its `seen` must not grow: that would hide a duplicate once the room drops the original.
+/// After a reset, a message that was already sent may have any number in the new log. A `seen`
+/// above 0 could then hide a duplicate once the room drops the original.
 void Client::on_joined(const Joined& joined, ClientReady& ready) {
   Visit& visit = visits_[joined.room];
   const bool is_anew = visit.log != joined.log || joined.last < visit.last;
   for (Say& say : says_) {
     if (!is_anew || say.room != joined.room) continue;
     const bool was_sent = is_first_sent_ && &say == &says_.front();
-    say.seen = was_sent ? std::min(say.seen, joined.last) : joined.last;
+    say.seen = was_sent ? 0 : joined.last;
   }
   visit.is_there = true;
   visit.log = joined.log;

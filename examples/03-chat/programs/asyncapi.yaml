@@ -116,6 +116,7 @@ components:
             description: >-
               The room's last message when this one was first sent, as far as the client knew from joined, said and
               message. A retry keeps it, or advances it over consecutive messages that have other ids.
+              After a reset, a retry sends 0.
           text:
             type: string
             minLength: 1

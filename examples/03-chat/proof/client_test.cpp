@@ -42,7 +42,7 @@ TEST_F(ChatClient, SetsSeenWhenAMessageIsFirstSent) {
   EXPECT_EQ(sent_after(Said{"alps", one.id, 41}).seen, 41U);
 }
 
-TEST_F(ChatClient, NeverRaisesSeenAfterAReset) {
+TEST_F(ChatClient, KeepsSeenInARetryUntilTheRoomIsReset) {
   EXPECT_EQ(sent_after(Joined{"alps", 7, 41, 40}).seen, 40U);
   const auto seen_after_rejoining = [&](const Joined& joined) {
     respond(Refused{"alps", {}, Refusal::no_broker});
@@ -50,8 +50,8 @@ TEST_F(ChatClient, NeverRaisesSeenAfterAReset) {
     step(core::Connected{});
     return sent_after(joined).seen;
   };
-  EXPECT_EQ(seen_after_rejoining({"alps", 8, 61, 60}), 40U);
-  EXPECT_EQ(seen_after_rejoining({"alps", 9, 1, 5}), 5U);
+  EXPECT_EQ(seen_after_rejoining({"alps", 7, 41, 50}), 40U);
+  EXPECT_EQ(seen_after_rejoining({"alps", 8, 61, 60}), 0U);
 }
 
 TEST_F(ChatClient, LowersSeenInANewLogEvenBeforeTheHistoryHasArrived) {
@@ -59,7 +59,7 @@ TEST_F(ChatClient, LowersSeenInANewLogEvenBeforeTheHistoryHasArrived) {
   respond(Refused{"alps", {}, Refusal::no_broker});
   step(core::Disconnected{});
   step(core::Connected{});
-  EXPECT_EQ(sent_after(Joined{"alps", 8, 26, 35}).seen, 35U);
+  EXPECT_EQ(sent_after(Joined{"alps", 8, 26, 35}).seen, 0U);
 }
 
 TEST_F(ChatClient, ReadsOnePageAtATime) {

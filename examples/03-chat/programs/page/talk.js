@@ -107,8 +107,8 @@ export class Talk {
     if (!first || !room.isJoined) return;
     const newest = Math.max(room.last, room.known);
     if (first.log !== room.log) {
-      // After a reset, `seen` must not grow, because a restored backup may contain the message.
-      Object.assign(first, { log: room.log, seen: Math.min(first.seen ?? newest, newest) });
+      // After a reset, a message that was already sent may have any number in the new log.
+      Object.assign(first, { log: room.log, seen: first.seen === undefined ? newest : 0 });
       this.#page.save(); // before sending, so that a retry after a reload is recognized
     }
     this.#request(room, { type: 'say', id: first.id, seen: first.seen, text: first.text });

@@ -139,7 +139,7 @@ TEST_F(BenchConsensusMeasure, WritesKeysAndValuesOfTheStatedSize) {
 
 TEST_F(BenchConsensusMeasure, EndsWhenAWriteIsLost) {
   store_.keeps_first_writes = true;
-  EXPECT_TRUE(problem(Kind::put).starts_with("a wrong answer"));
+  EXPECT_TRUE(problem(Kind::put).starts_with("a wrong value"));
 }
 
 TEST_F(BenchConsensusMeasure, EndsWhenAKeyIsLost) {
@@ -149,7 +149,7 @@ TEST_F(BenchConsensusMeasure, EndsWhenAKeyIsLost) {
 
 TEST_F(BenchConsensusMeasure, EndsWhenAReadHasTheValueOfAnotherKey) {
   store_.answers_of_another = true;
-  EXPECT_TRUE(problem(Kind::get).starts_with("a wrong answer"));
+  EXPECT_TRUE(problem(Kind::get).starts_with("a wrong value"));
 }
 
 TEST_F(BenchConsensusMeasure, EndsWhenANodeHasEnded) {

@@ -254,7 +254,7 @@ class Majorities(ClusterTest):
                 cluster.kill(number)
         status, headers, body = leader.ask("PUT", "/kv/a", "1")
         self.assertEqual((status, json.loads(body)["outcome"]), (504, "unknown"))
-        self.assertIn("may still be made", json.loads(body)["detail"])
+        self.assertIn("may still take effect", json.loads(body)["detail"])
         self.assertEqual(headers["Raft-Leader"], str(leader.number))
         self.assertEqual(leader.get_once("a"), 503)
         for number in cluster.numbers:

@@ -96,7 +96,7 @@ std::string ready(const std::string& replies, const std::string& more = "") {
 
 TEST(ChildQueueDeathTest, EndsTheProgramWhenTheAnswerIsNone) {
   const auto exits = testing::ExitedWithCode(3);
-  EXPECT_EXIT(answer_with("nonsense"), exits, "no answer: JSON");
+  EXPECT_EXIT(answer_with("nonsense"), exits, "invalid response: JSON");
   EXPECT_EXIT(answer_with("{}"), exits, "core_answer.*missing");
   EXPECT_EXIT(answer_with(ready("[]", R"(,"colour":"red")")), exits, "unknown field \"colour\"");
   EXPECT_EXIT(answer_with(ready("[]", R"(,"next_timeout":5)")), exits, "next_timeout");

@@ -338,7 +338,7 @@ TEST_F(RaftHttp, AnUnknownOutcomeIsNoRefusal) {
   const net::HttpResponse unknown = answer(Asked::Kind::change, Unknown{});
   EXPECT_EQ(unknown.status, 504u);
   EXPECT_TRUE(body(unknown).contains(R"("reason":"unknown","outcome":"unknown"})"));
-  EXPECT_TRUE(body(unknown).contains("may still be made"));
+  EXPECT_TRUE(body(unknown).contains("may still take effect"));
   EXPECT_EQ(unknown.header("Retry-After"), "");
 }
 

@@ -26,7 +26,8 @@ class Simulated(unittest.TestCase):
                 self.assertRegex(done.stdout, words, done.stderr)
 
     def test_a_late_close_cuts_ann_off_in_stage_1(self):
-        self.expect("1-broadcast", r"Ann \(connection 3\) was never sent message 2", "sim", "--seeds", "0..0")
+        missed = r"Ann \(connection 3\) on node 2 was never sent message 2"
+        self.expect("1-broadcast", missed, "sim", "--seeds", "0..0")
 
     def test_stage_2_loses_a_message_between_history_and_broadcast(self):
         self.expect("2-rooms-and-order", "broken: nothing-missed: Gapless", "replay", "--seed", "3", "--explain")

@@ -3,7 +3,8 @@ lab_library(chat_proof
   SOURCES work.cpp promises.cpp rule.cpp rules.cpp rules_responses.cpp storage.cpp
   LINKS chat_core sim)
 lab_library(chat_scripts
-  SOURCES client_rules.cpp narrator.cpp resource_scripts.cpp scripted_chat.cpp scripts.cpp
+  SOURCES client_rules.cpp narrator.cpp race_scripts.cpp resource_scripts.cpp scripted_chat.cpp
+    scripts.cpp
   LINKS chat_any chat_proof)
 
 # Any core of the chat, judged by its promises alone: built once for all of them.

@@ -68,13 +68,7 @@ void ClientRules::on_answer(const core::Answer<ClientProtocol>& answer, bool rec
 
 void ClientRules::on_outcome(const Heard& heard) {
   std::visit(
-      core::Overloaded{[&](const Joined& joined) {
-                         Position& position = rooms_[joined.room];
-                         if (position.log != joined.log || joined.last < position.received)
-                           position = {};
-                         position = {joined.log, joined.first - 1,
-                                     std::max(position.highest, joined.last)};
-                       },
+      core::Overloaded{[&](const Joined& joined) { on_joined(joined); },
                        [&](const Message& message) {
                          Position& position = rooms_[message.room];
                          position.received = message.number;
@@ -88,6 +82,15 @@ void ClientRules::on_outcome(const Heard& heard) {
                        [&](const Said&) { finish_post(heard.text); },
                        [&](const Unknown&) { finish_post(heard.text); }, [](const Presence&) {}},
       heard.told);
+}
+
+void ClientRules::on_joined(const Joined& joined) {
+  Position& position = rooms_[joined.room];
+  if (position.log != joined.log || joined.last < position.received) {
+    position = {};
+    if (last_say_ && last_say_->room == joined.room) is_say_reset_ = true;
+  }
+  position = {joined.log, joined.first - 1, std::max(position.highest, joined.last)};
 }
 
 void ClientRules::on_rejection(const Refused& refused, const std::string& text) {
@@ -112,9 +115,13 @@ void ClientRules::check_say(const Say& say) {
   const bool is_retry = last_say_ && last_say_->id == say.id;
   if (say.id.size() < id_digits) report("chose an ID of fewer than 128 bits");
   if (say.seen > position.highest) wrong("it knew of no message after ", position.highest);
-  if (is_retry && say.seen > last_say_->seen) wrong("its previous attempt had ", last_say_->seen);
+  if (is_retry && is_say_reset_ && say.seen != 0) wrong("a retry after a reset must have ", 0);
+  if (is_retry && !is_say_reset_ && say.seen != last_say_->seen) {
+    wrong("its previous attempt had ", last_say_->seen);
+  }
   if (!is_retry && say.seen < position.received) wrong("it had received ", position.received);
   last_say_ = say;
+  is_say_reset_ = false;
 }
 
 void ClientRules::report(const std::string& what) {

@@ -30,6 +30,7 @@ class ClientRules {
   void on_work(const ClientProtocol::Work& work, const ClientReady& ready);
   void on_answer(const core::Answer<ClientProtocol>& answer, bool reconnects);
   void on_outcome(const Heard& heard);
+  void on_joined(const Joined& joined);
   void on_rejection(const Refused& refused, const std::string& text);
   void finish_post(const std::string& text);
   void check_say(const Say& say);
@@ -39,6 +40,7 @@ class ClientRules {
   std::optional<Read> read_;
   std::map<std::string, Position> rooms_;
   std::optional<Say> last_say_;
+  bool is_say_reset_ = false;  // its room was reset after last_say_ was sent
   core::RequestId last_call_;
   bool is_connected_ = false;
   bool has_failed_ = false;  // the previous call

@@ -23,8 +23,10 @@ class Ledger {
       return Violation{Rule::deduplication, label(room, first) + " appears again as number " +
                                                 std::to_string(number) + ", with the same ID"};
     }
-    if (book.ids.try_emplace(number, id).first->second == id) return {};
-    return Violation{Rule::total_order, "two different messages are both " + label(room, number)};
+    const std::string& known = book.ids.try_emplace(number, id).first->second;
+    if (known == id) return {};
+    return Violation{Rule::total_order, "two different messages are both " + label(room, number) +
+                                            ": " + id_label(known) + " and " + id_label(id)};
   }
 
   void add_to(core::Digest& digest) const {

@@ -1,7 +1,7 @@
 #include "narrator.hpp"
 
 #include <algorithm>
-#include <array>
+#include <iterator>
 #include <utility>
 
 #include "commands.hpp"
@@ -15,35 +15,28 @@ namespace chat {
 
 namespace {
 
-/// "1-3, 5, 2"
-std::string ranges_of(const std::vector<Number>& numbers) {
-  std::string text;
-  for (std::size_t first = 0, last = 0; first < numbers.size(); first = ++last) {
-    while (last + 1 < numbers.size() && numbers[last + 1] == numbers[last] + 1) ++last;
-    text += (first == 0 ? "" : ", ") + std::to_string(numbers[first]);
-    if (last > first) text += "-" + std::to_string(numbers[last]);
-  }
-  return text.empty() ? "none" : text;
-}
-
-std::string messages_label(const std::vector<Number>& numbers) {
-  if (numbers.empty()) return "no messages";
-  return (numbers.size() == 1 ? "message " : "messages ") + ranges_of(numbers);
-}
-
-std::vector<Number> numbers_in(const std::vector<Message>& messages) {
-  std::vector<Number> numbers(messages.size());
-  std::ranges::transform(messages, numbers.begin(), &Message::number);
-  return numbers;
-}
-
 std::set<std::string> ids_of(const std::vector<Message>& messages) {
   std::set<std::string> ids;
   for (const Message& message : messages) ids.insert(message.id);
   return ids;
 }
 
-std::string id_label(const std::string& id) { return "ID " + id.substr(0, 6); }
+std::string change_of(const Opened& opened) {
+  return opened.room ? "the deletion of " + *opened.room : "a reset of all rooms";
+}
+
+/// Whether the text mentions the number as a message's, or as the one that was expected.
+bool mentions(const std::string& text, Number number) {
+  for (const std::string before : {"message ", "instead of ", "message is "}) {
+    const std::string words = before + std::to_string(number);
+    for (std::size_t at = text.find(words); at != std::string::npos;
+         at = text.find(words, at + 1)) {
+      const char next = text.c_str()[at + words.size()];
+      if (next < '0' || next > '9') return true;
+    }
+  }
+  return false;
+}
 
 std::string column(std::string text, std::size_t width) {
   text.resize(std::max(width, text.size() + 1), ' ');
@@ -67,6 +60,11 @@ std::string Narrator::who(core::SessionId session) {
   return label(connections_[session].name, session);
 }
 
+/// Logs matter only in a run that has more than one.
+std::string Narrator::log_suffix(const std::string& prefix, std::optional<Log> log) const {
+  return log && logs_.size() > 1 ? prefix + log_label(*log) : "";
+}
+
 void Narrator::change(core::SessionId session, const std::string& state,
                       const std::string& sentence) {
   Connection& connection = connections_[session];
@@ -80,10 +78,7 @@ void Narrator::change(core::SessionId session, const std::string& state,
 void Narrator::on_input(core::Instant at, core::NodeId node, const Input& input) {
   now_ = at;
   std::visit(core::Overloaded{
-                 [&](const core::Start<Protocol>& start) {
-                   on_crash(node);
-                   if (start.incarnation > 1) add({}, label(node) + " restarted");
-                 },
+                 [&](const core::Start<Protocol>& start) { on_start(node, start); },
                  [&](const core::Request<Protocol>& request) { on_request(node, request); },
                  [&](const core::Persisted& persisted) { on_persisted(node, persisted); },
                  [&](const core::Receive<Protocol>& received) {
@@ -107,8 +102,21 @@ void Narrator::on_input(core::Instant at, core::NodeId node, const Input& input)
              input);
 }
 
+void Narrator::on_start(core::NodeId node, const core::Start<Protocol>& start) {
+  on_crash(node);
+  storage_.on_start(node, start.recovered);
+  if (start.incarnation > 1) add({}, label(node) + " restarted");
+  for (const std::string& room : rooms_) {
+    const std::vector<Number> numbers = storage_.numbers_on(node, room);
+    if (numbers.empty()) continue;
+    add(room, label(node) + " found " + messages_label(numbers) + " of " + room + " on its disk",
+        Topic::messages);
+  }
+}
+
 void Narrator::on_crash(core::NodeId node) {
   unsynced_[node].clear();
+  for (auto& [room, servers] : received_) servers.erase(node);
   for (auto& [session, connection] : connections_) {
     if (connection.node == node) connection.state = "closed";
   }
@@ -125,9 +133,12 @@ void Narrator::on_request(core::NodeId node, const core::Request<Protocol>& requ
             connection.name = join.name;
             connection.sent.try_emplace(room);
             return "asked " + label(node) + " to join " + room +
-                   (join.after ? " after message " + std::to_string(*join.after) : "");
+                   (join.after ? " after message " + std::to_string(*join.after) : "") +
+                   log_suffix(" of ", join.log);
           },
-          [&](const Leave& leave) { return (leave.delete_room ? "deleted " : "left ") + room; },
+          [&](const Leave& leave) {
+            return (leave.delete_room ? "asked " + label(node) + " to delete " : "left ") + room;
+          },
           [&](const Say& say) {
             const std::string post = id_label(say.id) + " in " + room;
             if (ids_.insert(say.id).second) return "posted " + post;
@@ -149,6 +160,8 @@ void Narrator::on_request(core::NodeId node, const core::Request<Protocol>& requ
 
 void Narrator::on_news(core::NodeId node, const News& news) {
   if (news.messages.empty()) return;
+  Number& last = received_[news.room][node];
+  last = std::min(news.last, std::max(last, news.messages.back().number));
   add(news.room,
       label(node) + " received " + messages_label(numbers_in(news.messages)) + " from the broker",
       Topic::messages, ids_of(news.messages));
@@ -164,35 +177,72 @@ void Narrator::on_presence(core::NodeId node, const Presence& presence) {
 
 void Narrator::on_persisted(core::NodeId node, const core::Persisted& persisted) {
   if (persisted.lane != core::Lane::control) return;
+  storage_.on_persisted(node, persisted);
   auto& unsynced = unsynced_[node];
   while (!unsynced.empty() && unsynced.begin()->first <= persisted.seq) {
-    const Message& message = unsynced.begin()->second;
-    add(message.room,
-        "message " + std::to_string(message.number) + " became durable on " + label(node),
-        Topic::messages, {message.id});
+    const Record& record = unsynced.begin()->second;
+    if (const Message* message = std::get_if<Message>(&record)) {
+      entries_.push_back(
+          {now_,
+           message->room,
+           "message " + std::to_string(message->number) + " became durable on " + label(node),
+           Topic::messages,
+           {message->id},
+           message->number});
+    } else if (logs_.size() > 1) {
+      on_new_log(node, std::get<Opened>(record));
+    }
     unsynced.erase(unsynced.begin());
   }
 }
 
+/// Resets of all rooms that directly follow each other share one line.
+void Narrator::on_new_log(core::NodeId node, const Opened& opened) {
+  std::erase_if(numbered_, [&](const auto& one) { return one.first.first == opened.room; });
+  Entry entry{now_, opened.room.value_or(""),
+              change_of(opened) + " became durable on " + label(node) + ", starting " +
+                  log_label(opened.log)};
+  entry.resets = 1;
+  if (!opened.room && entries_.size() >= 2 &&
+      entries_.back().sentence.ends_with(change_of(opened))) {
+    const Entry& previous = entries_[entries_.size() - 2];
+    if (previous.resets > 0 && previous.room.empty()) {
+      entry.resets += previous.resets;
+      entry.sentence += " (" + std::to_string(entry.resets) + " in a row)";
+      entries_.resize(entries_.size() - 2);
+    }
+  }
+  entries_.push_back(std::move(entry));
+}
+
 // ---- Outputs ------------------------------------------------------------------------------------
+
+void Narrator::on_write(core::NodeId node, const core::Write<Protocol>& write) {
+  if (write.kind == core::WriteKind::begin)
+    add({}, label(node) + " began a snapshot", Topic::messages);
+  if (write.kind == core::WriteKind::commit)
+    add({}, label(node) + " finished the snapshot", Topic::messages);
+  if (write.lane != core::Lane::control) return;
+  storage_.on_write(node, write);
+  const std::string began_writing = label(node) + " began writing ";
+  for (const Record& record : write.records) {
+    unsynced_[node].emplace(write.seq, record);
+    if (const Message* message = std::get_if<Message>(&record)) {
+      numbered_[{message->room, message->number}].insert(message->id);
+      add(message->room,
+          began_writing + id_label(message->id) + " as message " + std::to_string(message->number),
+          Topic::messages, {message->id});
+      continue;
+    }
+    const auto& opened = std::get<Opened>(record);
+    logs_.insert(opened.log);
+    if (logs_.size() > 1) add(opened.room.value_or(""), began_writing + change_of(opened));
+  }
+}
 
 void Narrator::on_output(core::Instant at, core::NodeId node, const Ready& ready) {
   now_ = at;
-  for (const core::Write<Protocol>& write : ready.writes) {
-    if (write.kind == core::WriteKind::commit)
-      add({}, label(node) + " took a snapshot", Topic::messages);
-    if (write.lane != core::Lane::control) continue;
-    for (const Record& record : write.records) {
-      const Message* message = std::get_if<Message>(&record);
-      if (message == nullptr) continue;
-      unsynced_[node][write.seq] = *message;
-      numbered_[{message->room, message->number}].insert(message->id);
-      add(message->room,
-          label(node) + " began writing " + id_label(message->id) + " as message " +
-              std::to_string(message->number),
-          Topic::messages, {message->id});
-    }
-  }
+  for (const core::Write<Protocol>& write : ready.writes) on_write(node, write);
   for (const core::Reply<Protocol>& reply : ready.replies) on_reply(node, reply);
   on_pushes(node, ready.pushes);
   for (const core::SessionId session : ready.closes) {
@@ -206,32 +256,32 @@ void Narrator::on_reply(core::NodeId node, const core::Reply<Protocol>& reply) {
     add(room, label(node) + " replied to " + who(reply.session) + ": " + what, topic,
         std::move(ids));
   };
-  std::visit(core::Overloaded{
-                 [&](const Joined& joined) {
-                   tell(joined.room, "joined, first=" + std::to_string(joined.first) +
-                                         ", last=" + std::to_string(joined.last));
-                 },
-                 [&](const Said& said) {
-                   numbered_[{said.room, said.number}].insert(said.id);
-                   tell(said.room, id_label(said.id) + " is message " + std::to_string(said.number),
-                        Topic::messages, {said.id});
-                 },
-                 [&](const Page& page) {
-                   tell(page.messages.empty() ? "" : page.messages.front().room,
-                        "a page with " + messages_label(numbers_in(page.messages)), Topic::messages,
-                        ids_of(page.messages));
-                 },
-                 [&](const Refused& one) {
-                   tell(one.room, "rejected, " + sim::to_text(one.reason),
-                        one.id.empty() ? Topic::general : Topic::messages, {one.id});
-                 },
-                 [&](const Unknown& one) {
-                   tell(one.room, id_label(one.id) + " may be a duplicate", Topic::messages,
-                        {one.id});
-                 },
-                 [](const Left&) {},
-             },
-             reply.result);
+  std::visit(
+      core::Overloaded{
+          [&](const Joined& joined) {
+            tell(joined.room, "joined, first=" + std::to_string(joined.first) + ", last=" +
+                                  std::to_string(joined.last) + log_suffix(", in ", joined.log));
+          },
+          [&](const Said& said) {
+            numbered_[{said.room, said.number}].insert(said.id);
+            tell(said.room, id_label(said.id) + " is message " + std::to_string(said.number),
+                 Topic::messages, {said.id});
+          },
+          [&](const Page& page) {
+            tell(page.messages.empty() ? "" : page.messages.front().room,
+                 "a page with " + messages_label(numbers_in(page.messages)), Topic::messages,
+                 ids_of(page.messages));
+          },
+          [&](const Refused& one) {
+            tell(one.room, "rejected, " + sim::to_text(one.reason),
+                 one.id.empty() ? Topic::general : Topic::messages, {one.id});
+          },
+          [&](const Unknown& one) {
+            tell(one.room, id_label(one.id) + " may be a duplicate", Topic::messages, {one.id});
+          },
+          [](const Left&) {},
+      },
+      reply.result);
 }
 
 /// Connections that are sent the same thing in one turn share a sentence.
@@ -302,52 +352,89 @@ std::vector<std::string> Narrator::table(const std::string& room, bool with_peop
   return rows;
 }
 
-/// If the violated rule is about single messages, the IDs of those that it names.
+std::vector<std::string> Narrator::node_rows(const std::string& room) const {
+  std::string stored;
+  for (const auto& [node, writes] : unsynced_) {
+    const std::vector<Number> numbers = storage_.numbers_on(node, room);
+    if (!numbers.empty()) stored += "; " + messages_label(numbers) + " on " + label(node);
+  }
+  std::string received;
+  if (const auto servers = received_.find(room); servers != received_.end()) {
+    for (const auto& [node, last] : servers->second) {
+      received += "; up to " + std::to_string(last) + " by " + label(node);
+    }
+  }
+  std::vector<std::string> rows;
+  if (!stored.empty()) rows.push_back("  durable:" + stored.substr(1));
+  if (!received.empty()) rows.push_back("  received from the broker:" + received.substr(1));
+  return rows;
+}
+
+/// The IDs of the messages that the violation mentions.
 Narrator::Ids Narrator::ids_in(const std::string& violation, const std::string& room) const {
-  constexpr std::array rules{Rule::deduplication, Rule::integrity, Rule::total_order};
-  const auto is_violated = [&](Rule rule) { return violation.starts_with(finding_of({rule, {}})); };
   Ids ids;
-  if (std::ranges::none_of(rules, is_violated)) return ids;
   for (const auto& [place, known] : numbered_) {
-    if (violation.contains(label(room, place.second)) && place.first == room) {
+    if (place.first == room && mentions(violation, place.second)) {
       ids.insert(known.begin(), known.end());
     }
   }
   return ids;
 }
 
-/// Keeps every event of these messages, and as many of the latest general events as fit a screen.
-void Narrator::keep_only(const Ids& ids, std::vector<Entry>& entries) {
-  std::erase_if(entries, [&](const Entry& entry) {
-    const auto is_wanted = [&](const std::string& id) { return ids.contains(id); };
-    return entry.topic == Topic::messages && std::ranges::none_of(entry.ids, is_wanted);
-  });
-  constexpr std::size_t max_events = 21;
-  while (entries.size() > max_events) {
-    const auto general = std::ranges::find(entries, Topic::general, &Entry::topic);
-    if (general == entries.end()) break;
-    entries.erase(general);
+/// Replaces each run of events about other messages than these with at most one line. The latest
+/// events stay as they are.
+std::vector<Narrator::Entry> Narrator::summarize(const std::vector<Entry>& entries,
+                                                 const Ids& ids) {
+  constexpr std::size_t latest = 6;
+  const auto is_wanted = [&](const std::string& id) { return ids.contains(id); };
+  std::vector<Entry> summary;
+  std::vector<Number> stored;  // according to the summary's last line
+  for (std::size_t index = 0; index < entries.size(); ++index) {
+    const Entry& entry = entries[index];
+    const bool is_routine = entry.topic == Topic::messages && !entry.ids.empty() &&
+                            std::ranges::none_of(entry.ids, is_wanted);
+    if (!is_routine || index + latest >= entries.size()) {
+      summary.push_back(entry);
+      stored.clear();
+    } else if (entry.stored) {
+      if (stored.empty()) summary.push_back({entry.at, entry.room, {}});
+      stored.push_back(*entry.stored);
+      summary.back().sentence = "(clients posted " + messages_label(stored) + ")";
+    }
   }
+  return summary;
 }
 
 sim::Account Narrator::account(const sim::Finding& finding) const {
   const std::string room = room_in(finding.what);
   const bool with_people = finding.checker == "who-is-there" || finding.what.contains("user list");
+  sim::Account account;
+  account.state = table(room, with_people);
+  if (!with_people) std::ranges::move(node_rows(room), std::back_inserter(account.state));
+  sim::cite_rule(rule_texts(), finding, account);
+  if (finding.checker == "invariants") {
+    account.rule = "A node's own state is consistent after every step.";
+    account.reading = "examples/03-chat/core/invariants.cpp";
+  }
+
   std::vector<Entry> entries = entries_;
   std::erase_if(entries, [&](const Entry& entry) {
     const bool is_elsewhere = !room.empty() && !entry.room.empty() && entry.room != room;
     return is_elsewhere || entry.topic == (with_people ? Topic::messages : Topic::presence);
   });
-  sim::Account account;
-  const std::size_t all = entries.size();
-  if (const Ids ids = ids_in(finding.what, room); !ids.empty()) keep_only(ids, entries);
-  if (entries.size() < all) {
-    account.events.push_back("  (" + std::to_string(all - entries.size()) +
-                             " unrelated or early events omitted)");
+  const std::size_t max_events = 30 - account.state.size();
+  if (entries.size() > max_events) {
+    entries = summarize(entries, ids_in(finding.what, room));
+    account.events.emplace_back("  (unrelated and early events omitted)");
+  }
+  // Resets and the mentioned messages matter more than other events, unless those are recent.
+  const auto is_general = [](const Entry& entry) { return entry.ids.empty() && entry.resets == 0; };
+  while (entries.size() > max_events) {
+    const auto recent = entries.end() - static_cast<std::ptrdiff_t>(max_events / 2);
+    const auto general = std::find_if(entries.begin(), recent, is_general);
+    entries.erase(general == recent ? entries.begin() : general);
   }
   for (const Entry& entry : entries) account.events.push_back(sim::timed(entry.at, entry.sentence));
-  account.state = table(room, with_people);
-  sim::cite_rule(rule_texts(), finding, account);
   return account;
 }
 

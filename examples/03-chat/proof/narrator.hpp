@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <utility>
@@ -11,6 +12,7 @@
 
 #include "messages.hpp"
 #include "sim/program.hpp"
+#include "storage.hpp"
 
 namespace chat {
 
@@ -33,7 +35,9 @@ class Narrator {
     std::string room;  // empty: it concerns all rooms
     std::string sentence;
     Topic topic = Topic::general;
-    Ids ids = {};  // of the messages that it concerns
+    Ids ids = {};                       // of the messages that it concerns
+    std::optional<Number> stored = {};  // the message that it made durable
+    std::uint32_t resets = 0;           // how many new logs it stands for
   };
 
   struct Connection {
@@ -48,12 +52,17 @@ class Narrator {
            Ids ids = {});
   void on_presence(core::NodeId node, const Presence& presence);
   Ids ids_in(const std::string& violation, const std::string& room) const;
-  static void keep_only(const Ids& ids, std::vector<Entry>& entries);
+  static std::vector<Entry> summarize(const std::vector<Entry>& entries, const Ids& ids);
+  void on_start(core::NodeId node, const core::Start<Protocol>& start);
+  void on_write(core::NodeId node, const core::Write<Protocol>& write);
+  std::string log_suffix(const std::string& prefix, std::optional<Log> log) const;
+  std::vector<std::string> node_rows(const std::string& room) const;
   std::string who(core::SessionId session);
   void change(core::SessionId session, const std::string& state, const std::string& sentence);
   void on_request(core::NodeId node, const core::Request<Protocol>& request);
   void on_news(core::NodeId node, const News& news);
   void on_persisted(core::NodeId node, const core::Persisted& persisted);
+  void on_new_log(core::NodeId node, const Opened& opened);
   void on_reply(core::NodeId node, const core::Reply<Protocol>& reply);
   void on_pushes(core::NodeId node, const std::vector<core::Push<Protocol>>& pushes);
   std::string room_in(const std::string& violation) const;
@@ -66,7 +75,10 @@ class Narrator {
   Ids ids_;
   std::map<std::pair<std::string, Number>, Ids> numbered_;  // by room and number
   std::map<std::pair<core::NodeId, std::string>, Presence> received_lists_;
-  std::map<core::NodeId, std::map<core::WriteSeq, Message>> unsynced_;
+  std::map<core::NodeId, std::multimap<core::WriteSeq, Record>> unsynced_;
+  std::map<std::string, std::map<core::NodeId, Number>> received_;  // the last, from the broker
+  std::set<Log> logs_;
+  Storage storage_{Config{}};
 };
 
 }  // namespace chat

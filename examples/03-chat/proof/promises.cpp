@@ -130,6 +130,10 @@ void Promises::check_settled() {
 
 // ---- The end ------------------------------------------------------------------------------------
 
+std::string Promises::who(sim::ClientId client, const std::string& room) const {
+  return client_label(client) + rules_.servers_of(name_of(client), room);
+}
+
 std::optional<Violation> Promises::undelivered() const {
   if (!fresh_.empty()) {
     return Violation{Rule::eventual_delivery, client_label(fresh_.begin()->first) +
@@ -140,13 +144,16 @@ std::optional<Violation> Promises::undelivered() const {
       if (!view.is_wanted) continue;
       auto [log, last] = rules_.storage().at_broker(room);
       if (has_resets_ && view.log != log) {
-        return Violation{Rule::eventual_delivery,
-                         client_label(client) + " was not told that " + room + " was reset"};
+        return Violation{Rule::eventual_delivery, who(client, room) + " was not told that " + room +
+                                                      " was reset: it is in " +
+                                                      log_label(view.log.value_or(0)) +
+                                                      " instead of " + log_label(log)};
       }
       if (!has_resets_) last = last_.contains(room) ? last_.at(room) : 0;
       if (view.last >= last) continue;
-      return Violation{Rule::eventual_delivery,
-                       client_label(client) + " never received " + label(room, view.last + 1)};
+      return Violation{Rule::eventual_delivery, who(client, room) + " never received " +
+                                                    label(room, view.last + 1) + " (the last is " +
+                                                    std::to_string(last) + ")"};
     }
   }
   return {};
@@ -163,7 +170,7 @@ std::optional<Violation> Promises::wrong_presence() const {
     for (const auto& [room, view] : rooms) {
       const Presence expected = presence_among(room, names[room], max_named_);
       if (!view.is_wanted || view.presence == expected) continue;
-      return Violation{Rule::presence, client_label(client) + " sees " + label(view.presence) +
+      return Violation{Rule::presence, who(client, room) + " sees " + label(view.presence) +
                                            " in " + room + " instead of " + label(expected)};
     }
   }

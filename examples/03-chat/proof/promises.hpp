@@ -54,8 +54,9 @@ class Promises final : public sim::Promises<Protocol, ClientProtocol, Guarantee,
   std::vector<sim::Tally> tallies() const override;
   void add_to(core::Digest& digest) const override;
 
-  // For scripted scenarios. Rules explains the first two.
+  // For scripted scenarios. Rules explains the first three.
   void on_crash(core::NodeId node) { rules_.on_crash(node); }
+  void allow_data_loss(bool is_allowed) { rules_.allow_data_loss(is_allowed); }
   void check_settled();
   void report(const std::optional<Violation>& violation);
 
@@ -71,6 +72,7 @@ class Promises final : public sim::Promises<Protocol, ClientProtocol, Guarantee,
   void on_joined(sim::ClientId client, const Joined& joined);
   void on_message(sim::ClientId client, const Message& message);
   void see(const std::string& room, Log log, Number number, const std::string& id);
+  std::string who(sim::ClientId client, const std::string& room) const;
   std::optional<Violation> undelivered() const;
   std::optional<Violation> wrong_presence() const;
 

@@ -5,6 +5,8 @@
 #include <string>
 #include <vector>
 
+#include "history.hpp"
+
 namespace chat::resources {
 
 namespace {
@@ -17,6 +19,7 @@ constexpr const char* darkroom = ScriptedChat::darkroom;
 struct Traffic {
   std::uint64_t reports = 0;
   std::uint64_t subscriptions = 0;
+  std::uint64_t users = 0;  // that the reports name
   std::uint64_t posts = 0;
   std::uint64_t probes = 0;
   std::uint64_t batches = 0;
@@ -29,6 +32,7 @@ Traffic count(const std::vector<Letter>& letters) {
     if (const Report* report = std::get_if<Report>(&letter)) {
       ++traffic.reports;
       traffic.subscriptions += report->rooms.size();
+      for (const Follow& follow : report->rooms) traffic.users += follow.people.size();
     } else if (const Forward* forward = std::get_if<Forward>(&letter)) {
       ++(std::holds_alternative<Say>(forward->command) ? traffic.posts : traffic.probes);
     } else if (const News* news = std::get_if<News>(&letter)) {
@@ -74,10 +78,9 @@ void idle_traffic(ScriptedChat& chat) {
   chat.settle();
   chat.close(pat);
   chat.close(ann);
-  chat.wait();
   chat.take_traffic();
-  chat.wait();
-  chat.expect_at_most(count(chat.take_traffic()).subscriptions, 0, "subscriptions to empty rooms");
+  chat.wait();  // each server unsubscribes after 500 ms, which is its tenth heartbeat
+  chat.expect_at_most(count(chat.take_traffic()).subscriptions, 18, "subscriptions to empty rooms");
 }
 
 void prompt_delivery(ScriptedChat& chat) {
@@ -121,6 +124,11 @@ void prompt_delivery(ScriptedChat& chat) {
   const Member returned = chat.enter("Pat", first_server, 23);
   chat.wait(600);
   expect_response(chat, returned, "after 900 ms, on a server with a new disk");
+
+  chat.wait_for_heartbeat(first_server);
+  chat.send(returned, Join{"alps", returned.name, {}, {}});
+  chat.expect(chat.wait_for_heartbeat(first_server) >= heartbeat_ms / 10, Rule::bounded_resources,
+              "node 2 sent two heartbeats within a tenth of their interval");
 }
 
 void overload(ScriptedChat& chat) {
@@ -162,7 +170,7 @@ void compaction(ScriptedChat& chat) {
 }
 
 void full_room(ScriptedChat& chat) {
-  chat.restart_broker_with(Message{darkroom, max_messages - 1, "old", "Bob", "hello", 0});
+  chat.restart_broker_with({Message{darkroom, max_messages - 1, "old", "Bob", "hello", 0}});
   const Member pat = chat.enter("Pat", first_server, max_messages - 1);
   chat.request(pat, Say{darkroom, "last", max_messages - 1, "hello"});
   chat.expect_rejection(pat, Say{darkroom, "more", max_messages, "hello"}, Refusal::room_full);
@@ -172,7 +180,14 @@ void full_room(ScriptedChat& chat) {
 /// A server sends about 1,000 user lists a second for one room.
 void crowded_room(ScriptedChat& chat) {
   constexpr std::uint64_t crowd = 200;
-  for (std::uint64_t joined = 0; joined < crowd; ++joined) chat.enter("Ann", first_server);
+  for (std::uint64_t joined = 1; joined < 50; ++joined) chat.enter("Ann", first_server);
+  chat.settle();
+  const Member fiftieth = chat.enter("Bob", first_server);
+  chat.settle(50);  // so 50 clients get a new list with each heartbeat
+  chat.close(fiftieth);
+  chat.settle(50);
+
+  for (std::uint64_t joined = 50; joined <= crowd; ++joined) chat.enter("Ann", first_server);
   chat.settle();
   const std::uint64_t before = chat.user_lists();
   for (int visits = 0; visits < 10; ++visits) {
@@ -194,6 +209,102 @@ void late_heartbeat(ScriptedChat& chat) {
   chat.wait(400);
   chat.deliver_duplicates(ScriptedChat::broker);
   chat.settle(200);
+}
+
+// ---- Boundaries ---------------------------------------------------------------------------------
+
+namespace {
+
+/// Every timeout is a multiple of the heartbeat interval, so it ends exactly at a heartbeat.
+void exact_timeouts(ScriptedChat& chat) {
+  constexpr std::uint32_t silence_ms = 400;
+  constexpr std::uint32_t retry_ms = Options{}.ask_again_ms;
+  const Member pat = chat.connect("Pat", first_server);
+  const Member ann = chat.connect("Ann", chat.second_server());
+  for (const Member& member : {pat, ann}) chat.send(member, Join{darkroom, member.name, {}, {}});
+  chat.settle();
+  chat.wait_for_heartbeat(ann.node);
+  chat.crash(ann.node);
+  chat.settle(silence_ms);
+
+  chat.take_traffic();
+  chat.wait(silence_ms);
+  chat.expect(count(chat.take_traffic()).probes >= 4, Rule::prompt_delivery,
+              "node 2 probed an idle broker fewer than four times in silence_ms");
+
+  const Member phone = chat.connect("Pat", first_server);
+  chat.allow_closing(pat);
+  chat.allow_closing(phone);
+  chat.partition(first_server);
+  chat.send(pat, chat.draft());
+  chat.send(phone, Join{darkroom, "Pat", chat.log_seen_by(pat), 99});
+  chat.wait(retry_ms);
+  chat.expect(count(chat.take_traffic()).posts >= 2, Rule::prompt_delivery,
+              "node 2 did not retry Pat's post in darkroom after ask_again_ms");
+  chat.wait(default_broker_timeout_ms - retry_ms - 10);
+  chat.take_traffic();
+  chat.wait(10);
+  chat.expect_no_pending_requests();
+  chat.expect(count(chat.take_traffic()).users == 0, Rule::presence,
+              "node 2 disconnected Pat from darkroom, but its next heartbeat still named him");
+}
+
+/// The room retains 400 bytes, so a snapshot is due whenever the log has grown by 800.
+void exact_sizes(ScriptedChat& chat) {
+  const Member pat = chat.enter("Pat", first_server);
+  const auto sized = [&](std::uint64_t bytes) {
+    Say say = chat.draft();
+    say.text.append(bytes - size_of({say.room, 0, say.id, pat.name, say.text, 0}), '.');
+    return say;
+  };
+  const auto post = [&](int messages) {
+    for (; messages > 0; --messages) chat.request(pat, sized(100));
+  };
+  const auto expect_snapshots = [&](std::uint64_t expected, const std::string& when) {
+    chat.expect(chat.snapshots() == expected, Rule::bounded_resources,
+                "node 1 had taken " + std::to_string(chat.snapshots()) + " snapshots instead of " +
+                    std::to_string(expected) + " after " + when);
+  };
+  post(4);
+  chat.enter("Ann", chat.second_server(), 0);
+  post(4);
+  expect_snapshots(1, "writing 800 bytes");
+  chat.request(pat, sized(99));
+  post(7);
+  expect_snapshots(1, "writing another 799 bytes");
+  chat.pause_disks();
+  chat.send(pat, sized(100));
+  chat.set_disk_full(true);
+  chat.resume_disks();
+  expect_snapshots(2, "filling a disk that had space for one more");
+  chat.settle();
+}
+
+void many_deletions(ScriptedChat& chat) {
+  constexpr Log remembered = 10'000;
+  std::vector<Record> deletions;
+  for (Log log = 1; log <= remembered; ++log)
+    deletions.emplace_back(Opened{log, std::to_string(log)});
+  chat.restart_broker_with(deletions);
+  const Member pat = chat.enter("Pat", first_server);
+  const Member ann = chat.connect("Ann", chat.second_server());
+  chat.join(ann, "alps");
+  chat.post(pat);
+  chat.allow_closing(pat);
+  chat.allow_closing(ann);
+  chat.request(chat.connect("", ScriptedChat::broker), Leave{darkroom, true});
+  chat.settle();
+  chat.expect(!chat.is_open(ann), Rule::bounded_resources,
+              "node 1 remembers 10,001 deleted rooms instead of giving all rooms a new log");
+}
+
+}  // namespace
+
+std::vector<ScriptCase> boundary_cases() {
+  return {{exact_timeouts, {.silence_ms = 400, .enforces_limits = 1}},
+          {exact_sizes,
+           {.piece_bytes = 200, .snapshot_bytes = 400, .enforces_limits = 1, .kept_bytes = 400}},
+          {many_deletions, {.lost_disks = 1, .enforces_limits = 1}}};
 }
 
 }  // namespace chat::resources

@@ -2,6 +2,8 @@
 // space. scripts.cpp chooses their options.
 #pragma once
 
+#include <vector>
+
 #include "scripted_chat.hpp"
 
 namespace chat::resources {
@@ -16,5 +18,7 @@ void compaction(ScriptedChat& chat);
 void full_room(ScriptedChat& chat);
 void crowded_room(ScriptedChat& chat);
 void late_heartbeat(ScriptedChat& chat);
+/// Timeouts and sizes that are reached exactly. These cases choose their own options.
+std::vector<ScriptCase> boundary_cases();
 
 }  // namespace chat::resources

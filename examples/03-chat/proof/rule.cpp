@@ -1,5 +1,6 @@
 #include "rule.hpp"
 
+#include <algorithm>
 #include <array>
 #include <utility>
 
@@ -11,7 +12,7 @@ constexpr std::string_view basics = "src/real-time/02-chat-basics.md";
 constexpr std::string_view pub_sub = "src/real-time/03-pub-sub.md";
 constexpr std::string_view ordering = "src/real-time/04-message-ordering.md";
 
-constexpr std::array<sim::RuleText, 20> texts = {{
+constexpr std::array<sim::RuleText, 21> texts = {{
     {"Deduplication", "A retry with a known ID gets the original number, and is not stored again.",
      basics, "Broadcast"},
     {"Message Integrity", "A message keeps the room, sender and text with which it was posted.",
@@ -22,12 +23,16 @@ constexpr std::array<sim::RuleText, 20> texts = {{
      pub_sub, "Store first, then deliver"},
     {"Durability", "A durable message survives every restart.", pub_sub,
      "Store first, then deliver"},
+    {"Clean Reset",
+     "A deletion is acknowledged once it is durable, and the room then starts again at message 1. "
+     "A new log never shows a message that it does not contain.",
+     pub_sub, "Store first, then deliver"},
     {"Truthful Responses",
      "A response matches its request, and a request is rejected only for a reason that applies.",
      basics, "The message format"},
     {"Client Protocol",
-     "A client reports one outcome for each post, retries temporary errors, and never raises "
-     "`seen` in a retry.",
+     "A client reports one outcome for each post, retries temporary errors, and keeps `seen` in a "
+     "retry, or sends 0 after a reset.",
      basics, "The message format"},
     {"Bounded Resources",
      "Batches, traffic and disk usage stay within the configured sizes and intervals.", pub_sub,
@@ -95,5 +100,30 @@ std::string label(const std::string& name, core::SessionId session) {
 }
 
 std::string label(core::NodeId node) { return "node " + std::to_string(node.value); }
+
+std::vector<Number> numbers_in(const std::vector<Message>& messages) {
+  std::vector<Number> numbers(messages.size());
+  std::ranges::transform(messages, numbers.begin(), &Message::number);
+  return numbers;
+}
+
+std::string ranges_of(const std::vector<Number>& numbers) {
+  std::string text;
+  for (std::size_t first = 0, last = 0; first < numbers.size(); first = ++last) {
+    while (last + 1 < numbers.size() && numbers[last + 1] == numbers[last] + 1) ++last;
+    text += (first == 0 ? "" : ", ") + std::to_string(numbers[first]);
+    if (last > first) text += "-" + std::to_string(numbers[last]);
+  }
+  return text.empty() ? "none" : text;
+}
+
+std::string messages_label(const std::vector<Number>& numbers) {
+  if (numbers.empty()) return "no messages";
+  return (numbers.size() == 1 ? "message " : "messages ") + ranges_of(numbers);
+}
+
+std::string id_label(const std::string& id) { return "ID " + id.substr(0, 6); }
+
+std::string log_label(Log log) { return "log " + std::to_string(log); }
 
 }  // namespace chat

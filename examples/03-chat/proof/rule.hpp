@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <span>
 #include <string>
+#include <vector>
 
 #include "messages.hpp"
 #include "sim/rule_text.hpp"
@@ -25,6 +26,7 @@ enum class Rule : std::uint8_t {
   integrity,
   persist_first,
   durability,
+  clean_reset,
   truthful_responses,
   client_protocol,
   bounded_resources,
@@ -60,5 +62,14 @@ std::string label(const std::string& room, Number number);
 std::string label(const std::string& name, core::SessionId session);
 /// "node 2"
 std::string label(core::NodeId node);
+std::vector<Number> numbers_in(const std::vector<Message>& messages);
+/// "1-3, 5, 2"
+std::string ranges_of(const std::vector<Number>& numbers);
+/// "messages 1-3, 5"
+std::string messages_label(const std::vector<Number>& numbers);
+/// "ID 3fa85f"
+std::string id_label(const std::string& id);
+/// "log 2718281828"
+std::string log_label(Log log);
 
 }  // namespace chat

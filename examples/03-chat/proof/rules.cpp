@@ -7,6 +7,8 @@
 #include "commands.hpp"
 #include "core/overloaded.hpp"
 #include "history.hpp"
+#include "messages_wire.hpp"
+#include "sim/text.hpp"
 #include "work.hpp"
 
 namespace chat {
@@ -28,6 +30,7 @@ std::string label(const Presence& presence) {
 Rules::Rules(const Options& options)
     : config_(Workload::config(options, core::NodeId{1})),
       has_resets_(has_resets(options)),
+      allows_data_loss_(has_resets_),
       enforces_limits_(options.enforces_limits != 0),
       storage_(config_) {}
 
@@ -52,7 +55,7 @@ void Rules::on_step(core::NodeId node, const Input& input, const Ready& ready) {
 // ---- Batches ------------------------------------------------------------------------------------
 
 void Rules::on_write(core::NodeId node, const core::Write<Protocol>& write) {
-  storage_.on_write(node, write);
+  if (const auto wrong = storage_.on_write(node, write)) violations_.push_back(*wrong);
   std::vector<std::uint64_t> sizes;
   for (const Record& record : write.records) {
     if (const Message* message = std::get_if<Message>(&record)) sizes.push_back(size_of(*message));
@@ -86,7 +89,7 @@ void Rules::on_input(core::NodeId node, const Input& input) {
                  [&](const core::Start<Protocol>& start) {
                    on_crash(node);
                    const auto lost = storage_.on_start(node, start.recovered);
-                   if (lost && !has_resets_) violations_.push_back(*lost);
+                   if (lost && !allows_data_loss_) violations_.push_back(*lost);
                  },
                  [&](const core::Persisted& done) { storage_.on_persisted(node, done); },
                  [&](const core::Request<Protocol>& request) { on_request(node, request); },
@@ -108,8 +111,9 @@ void Rules::on_request(core::NodeId node, const core::Request<Protocol>& request
   Connection& connection = connections_[request.session];
   connection.node = node;
   const std::string& room = room_of(request.command);
-  connection.pending[request.request] = {request.command, last_sent(room),
-                                         connection.rooms.contains(room)};
+  const Number last = has_resets_ ? storage_.at_broker(room).second : last_sent(room);
+  connection.pending[request.request] = {request.command, last, connection.rooms.contains(room),
+                                         storage_.broker_version()};
   if (const Join* join = std::get_if<Join>(&request.command)) {
     connection.name = join->name;
     visitors_[room].insert(join->name);
@@ -131,6 +135,22 @@ Number Rules::last_sent(const std::string& room) const {
   return found == last_sent_.end() ? 0 : found->second;
 }
 
+std::string Rules::who(core::SessionId session, const Connection& connection) {
+  return label(connection.name, session) + " on " + label(connection.node);
+}
+
+std::string Rules::servers_of(const std::string& name, const std::string& room) const {
+  std::set<core::NodeId> servers;
+  for (const auto& [session, connection] : connections_) {
+    const bool is_there = !connection.is_closed && connection.rooms.contains(room);
+    if (is_there && connection.name == name) servers.insert(connection.node);
+  }
+  std::string text;
+  for (const core::NodeId server : servers)
+    text += (text.empty() ? " on " : " or ") + label(server);
+  return text;
+}
+
 // ---- Pushes -------------------------------------------------------------------------------------
 
 void Rules::on_push(core::SessionId session, const Event& event) {
@@ -141,12 +161,12 @@ void Rules::on_push(core::SessionId session, const Event& event) {
     const std::string what = message != nullptr
                                  ? label(message->room, message->number)
                                  : "the user list of " + std::get<Presence>(event).room;
-    report(Rule::backpressure, label(connection->name, session) + " was sent " + what +
-                                   " although its send buffer was full");
+    report(Rule::backpressure,
+           who(session, *connection) + " was sent " + what + " although its send buffer was full");
   }
   if (message != nullptr) return check_delivery(session, *connection, *message);
   const auto& presence = std::get<Presence>(event);
-  check_presence(presence);
+  check_presence(connection->node, presence);
   const auto subscription = connection->rooms.find(presence.room);
   if (subscription != connection->rooms.end()) subscription->second.presence = presence;
 }
@@ -154,15 +174,18 @@ void Rules::on_push(core::SessionId session, const Event& event) {
 void Rules::check_delivery(core::SessionId session, Connection& connection,
                            const Message& message) {
   const auto was_sent = [&] {
-    return label(connection.name, session) + " was sent " + label(message.room, message.number);
+    return who(session, connection) + " was sent " + label(message.room, message.number);
   };
   const auto found = connection.rooms.find(message.room);
   if (found == connection.rooms.end()) {
     return report(Rule::topic_isolation, was_sent() + " without being in that room");
   }
   Subscription& subscription = found->second;
-  check_content(message);
-  check_numbered(message.room, subscription.log, message.number, message.id);
+  check_content(connection.node, message);
+  check_numbered(connection.node, message.room, subscription.log, message.number, message.id);
+  if (subscription.log == storage_.at_broker(message.room).first && !storage_.is_rolled_back()) {
+    check_in_current_log(message.room, message.number, message.id);
+  }
   if (message.number != subscription.next) {
     const bool is_old = message.number < subscription.next;
     report(is_old ? Rule::no_duplicates : Rule::gapless,
@@ -171,20 +194,25 @@ void Rules::check_delivery(core::SessionId session, Connection& connection,
   subscription.next = std::max(subscription.next, std::uint64_t{message.number} + 1);
 }
 
-void Rules::check_content(const Message& message) {
-  const auto post = posts_.find(message.id);
-  const auto differs = [&](const std::string& field) {
-    report(Rule::integrity, label(message.room, message.number) + " has the wrong " + field);
+void Rules::check_content(core::NodeId node, const Message& message) {
+  const auto wrong = [&](const std::string& what) {
+    report(Rule::integrity,
+           label(node) + " sent " + label(message.room, message.number) + " with " + what);
   };
-  if (post == posts_.end()) return differs("ID");
-  if (post->second.room != message.room) differs("room");
-  if (post->second.from != message.from) differs("sender");
-  if (post->second.text != message.text) differs("text");
+  const auto compare = [&](const char* field, const std::string& sent, const std::string& posted) {
+    if (sent == posted) return;
+    wrong(field + sim::to_text(sent, 20) + " instead of " + sim::to_text(posted, 20));
+  };
+  const auto post = posts_.find(message.id);
+  if (post == posts_.end()) return wrong(id_label(message.id) + ", which nobody posted");
+  compare("the room ", message.room, post->second.room);
+  compare("the sender ", message.from, post->second.from);
+  compare("the text ", message.text, post->second.text);
 }
 
 /// Acknowledgments and pages do not name their log, so after a reset their numbers are ambiguous.
-void Rules::check_numbered(const std::string& room, std::optional<Log> log, Number number,
-                           const std::string& id) {
+void Rules::check_numbered(core::NodeId node, const std::string& room, std::optional<Log> log,
+                           Number number, const std::string& id) {
   last_sent_[room] = std::max(last_sent_[room], number);
   if (log || !has_resets_) {
     const auto conflict = ledger_.add(room, has_resets_ ? log.value_or(0) : 0, number, id);
@@ -192,14 +220,20 @@ void Rules::check_numbered(const std::string& room, std::optional<Log> log, Numb
   }
   if (storage_.is_used() && !storage_.was_durable(room, number, id)) {
     report(Rule::persist_first,
-           "a client was told of " + label(room, number) + " before it was on disk");
+           label(node) + " told a client of " + label(room, number) + " before it was on disk");
   }
 }
 
-void Rules::check_presence(const Presence& presence) {
+void Rules::check_in_current_log(const std::string& room, Number number, const std::string& id) {
+  if (!has_resets_ || !enforces_limits_) return;
+  if (const auto wrong = storage_.check_at_broker(room, number, id)) violations_.push_back(*wrong);
+}
+
+void Rules::check_presence(core::NodeId node, const Presence& presence) {
   const std::vector<std::string>& people = presence.people;
   const auto wrong = [&](const std::string& why) {
-    report(Rule::presence, "the user list " + label(presence) + " of " + presence.room + why);
+    report(Rule::presence, label(node) + " sent the user list " + label(presence) + " of " +
+                               presence.room + ", which" + why);
   };
   if (std::ranges::adjacent_find(people, std::greater_equal()) != people.end()) {
     wrong(" is unsorted or has a duplicate");
@@ -224,7 +258,7 @@ void Rules::check_settled() {
     for (const auto& [room, one] : connection.rooms) {
       const Presence expected = presence_among(room, names[room], config_.max_named);
       if (one.presence == expected) continue;
-      report(Rule::presence, label(one.name, session) + " sees " + label(one.presence) + " in " +
+      report(Rule::presence, who(session, connection) + " sees " + label(one.presence) + " in " +
                                  room + " instead of " + label(expected));
     }
   }
@@ -232,21 +266,23 @@ void Rules::check_settled() {
 
 void Rules::check_caught_up(core::SessionId session, const Connection& connection,
                             bool any_is_slow) {
-  const std::string who = label(connection.name, session);
   const auto stalled = [&](Rule rule, const std::string& what) {
     report(any_is_slow ? Rule::head_of_line : rule,
-           who + what + (any_is_slow ? " while another client was slow" : ""));
+           who(session, connection) + what + (any_is_slow ? " while another client was slow" : ""));
   };
   for (const auto& [room, one] : connection.rooms) {
     const auto [log, stored] = storage_.at_broker(room);
+    const Number last = has_resets_ ? stored : last_sent(room);
     if (has_resets_ && one.log != log) {
-      stalled(Rule::fan_out, " was not told that " + room + " was reset");
-    } else if (one.next <= (has_resets_ ? stored : last_sent(room))) {
-      stalled(Rule::fan_out, " was never sent " + label(room, static_cast<Number>(one.next)));
+      stalled(Rule::fan_out, " was not told that " + room + " was reset: it is in " +
+                                 log_label(one.log) + " instead of " + log_label(log));
+    } else if (one.next <= last) {
+      stalled(Rule::fan_out, " was never sent " + label(room, static_cast<Number>(one.next)) +
+                                 " (the last is " + std::to_string(last) + ")");
     }
   }
   for (const auto& [id, pending] : connection.pending) {
-    stalled(Rule::truthful_responses, " got no response in " + room_of(pending.command));
+    stalled(Rule::truthful_responses, " got no response to " + sim::to_text(pending.command, 20));
   }
 }
 

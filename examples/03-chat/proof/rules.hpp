@@ -36,6 +36,8 @@ class Rules {
   void on_step(core::NodeId node, const Input& input, const Ready& ready);
   void end_turn() { checked_ = {}; }
   void on_crash(core::NodeId node);
+  /// Whether a restart may lose durable data. By default it may in any run with resets.
+  void allow_data_loss(bool is_allowed) { allows_data_loss_ = is_allowed; }
   /// For a system that has had time to finish: every connection that is not slow is up to date.
   void check_settled();
 
@@ -44,6 +46,8 @@ class Rules {
   const Storage& storage() const { return storage_; }
   /// The highest number that any client was sent for this room.
   Number last_sent(const std::string& room) const;
+  /// " on node 2", if a user of that name is in the room.
+  std::string servers_of(const std::string& name, const std::string& room) const;
   void add_to(core::Digest& digest) const;
 
  private:
@@ -58,6 +62,7 @@ class Rules {
     Command command;
     Number last_sent = 0;  // of its room, when it arrived
     bool was_in_room = false;
+    std::uint64_t broker_version = 0;
   };
 
   struct Connection {
@@ -85,6 +90,8 @@ class Rules {
     std::size_t closes = 0;
   };
 
+  /// "Ann (connection 4) on node 2"
+  static std::string who(core::SessionId session, const Connection& connection);
   void check_batch(core::NodeId node, const std::vector<std::uint64_t>& sizes, std::uint32_t limit);
   void on_write(core::NodeId node, const core::Write<Protocol>& write);
   void on_send(core::NodeId node, const Letter& letter);
@@ -93,22 +100,26 @@ class Rules {
   Connection* open_connection(core::SessionId session);
   void on_push(core::SessionId session, const Event& event);
   void check_delivery(core::SessionId session, Connection& connection, const Message& message);
-  void check_content(const Message& message);
-  void check_presence(const Presence& presence);
-  void check_numbered(const std::string& room, std::optional<Log> log, Number number,
-                      const std::string& id);
+  void check_content(core::NodeId node, const Message& message);
+  void check_presence(core::NodeId node, const Presence& presence);
+  void check_numbered(core::NodeId node, const std::string& room, std::optional<Log> log,
+                      Number number, const std::string& id);
+  void check_in_current_log(const std::string& room, Number number, const std::string& id);
   void check_caught_up(core::SessionId session, const Connection& connection, bool any_is_slow);
   void report(Rule rule, std::string what) { violations_.push_back({rule, std::move(what)}); }
 
   // rules_responses.cpp
   void on_reply(const core::Reply<Protocol>& reply);
-  void check_joined(const std::string& who, const Join& join, const Joined& joined);
-  void check_page(const Pending& pending, const Page& page);
+  void check_joined(const std::string& client, const Join& join, const Joined& joined);
+  void check_left(core::NodeId node, const Pending& pending);
+  void check_page(core::NodeId node, const Pending& pending, const Page& page);
+  bool was_reset_since(const Pending& pending) const;
   std::optional<Refusal> exceeded_limit(const Command& command) const;
   bool is_justified(const Connection& connection, const Pending& pending, Refusal reason) const;
 
   Config config_;
   bool has_resets_;
+  bool allows_data_loss_;
   bool enforces_limits_;
   Storage storage_;
   Ledger ledger_;

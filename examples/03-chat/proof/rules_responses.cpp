@@ -39,9 +39,10 @@ void Rules::on_reply(const core::Reply<Protocol>& reply) {
   if (entry.empty()) return;  // the host reports a second response
   const Pending& pending = entry.mapped();
   const Command& command = pending.command;
-  const std::string who = label(connection->name, reply.session);
+  const core::NodeId node = connection->node;
+  const std::string client = who(reply.session, *connection);
   const auto wrong = [&](Rule rule) {
-    report(rule, who + " sent " + sim::to_text(command, 20) + " and got " +
+    report(rule, client + " sent " + sim::to_text(command, 20) + " and got " +
                      sim::to_text(reply.result, 20));
   };
   if (!is_response_to(command, reply.result)) return wrong(Rule::truthful_responses);
@@ -50,12 +51,19 @@ void Rules::on_reply(const core::Reply<Protocol>& reply) {
   std::visit(core::Overloaded{
                  [&](const Joined& joined) {
                    const auto& join = std::get<Join>(command);
-                   check_joined(who, join, joined);
+                   check_joined(client, join, joined);
                    connection->rooms[join.room] = {join.name, joined.log, joined.first};
                  },
-                 [&](const Left& left) { connection->rooms.erase(left.room); },
-                 [&](const Said& said) { check_numbered(said.room, {}, said.number, said.id); },
-                 [&](const Page& page) { check_page(pending, page); },
+                 [&](const Left& left) {
+                   check_left(node, pending);
+                   connection->rooms.erase(left.room);
+                 },
+                 [&](const Said& said) {
+                   check_numbered(node, said.room, {}, said.number, said.id);
+                   if (!was_reset_since(pending))
+                     check_in_current_log(said.room, said.number, said.id);
+                 },
+                 [&](const Page& page) { check_page(node, pending, page); },
                  [&](const Refused& refused) {
                    if (is_justified(*connection, pending, refused.reason)) return;
                    wrong(Rule::truthful_responses);
@@ -69,21 +77,36 @@ void Rules::on_reply(const core::Reply<Protocol>& reply) {
              reply.result);
 }
 
-void Rules::check_joined(const std::string& who, const Join& join, const Joined& joined) {
+/// If not, the response comes from the log that is on the broker's disk now.
+bool Rules::was_reset_since(const Pending& pending) const {
+  return has_resets_ && pending.broker_version != storage_.broker_version();
+}
+
+void Rules::check_left(core::NodeId node, const Pending& pending) {
+  const auto& leave = std::get<Leave>(pending.command);
+  if (node != core::NodeId{1} || !leave.delete_room || was_reset_since(pending)) return;
+  report(Rule::clean_reset,
+         label(node) + " acknowledged the deletion of " + leave.room + " before it was on disk");
+}
+
+void Rules::check_joined(const std::string& client, const Join& join, const Joined& joined) {
   const auto starts_at = [&](Number wanted) {
     const bool is_dropped = joined.first > wanted && joined.first - 1 <= joined.last &&
                             storage_.may_have_dropped(join.room, joined.first - 1);
     return joined.first == wanted || is_dropped;
   };
   const auto wrong = [&](const std::string& how, Number wanted) {
-    report(Rule::resume, who + " joined " + join.room + how + " and was told to start at " +
+    report(Rule::resume, client + " joined " + join.room + how + " and was told to start at " +
                              std::to_string(joined.first) + " instead of " +
                              std::to_string(wanted));
   };
   const Number recent = joined.last - std::min(joined.last, config_.shown_messages) + 1;
   const bool is_same_log = join.log.value_or(joined.log) == joined.log;
   if (!join.after || !is_same_log) {
-    if (!starts_at(recent)) wrong(" as a new client", recent);
+    if (starts_at(recent)) return;
+    const std::string logs =
+        log_label(join.log.value_or(0)) + " (the room is in " + log_label(joined.log) + ")";
+    wrong(join.after ? " with an offset from " + logs : " as a new client", recent);
     return;
   }
   const Number after = *join.after;
@@ -95,11 +118,14 @@ void Rules::check_joined(const std::string& who, const Join& join, const Joined&
   wrong(" after message " + std::to_string(after), after + 1);
 }
 
-void Rules::check_page(const Pending& pending, const Page& page) {
+void Rules::check_page(core::NodeId node, const Pending& pending, const Page& page) {
   const auto& read = std::get<Read>(pending.command);
   const auto wrong = [&](const std::string& why) {
-    const std::string before = read.before ? " before " + std::to_string(*read.before) : "";
-    report(Rule::paging, "a page of " + read.room + before + why);
+    const std::string which =
+        read.before ? "the page of " + read.room + " before " + std::to_string(*read.before)
+                    : "the latest page of " + read.room;
+    report(Rule::paging, label(node) + " returned " + messages_label(numbers_in(page.messages)) +
+                             " as " + which + ", which" + why);
   };
   const auto require_dropped = [&](Number number) {
     if (number == 0 || storage_.may_have_dropped(read.room, number)) return;
@@ -108,20 +134,23 @@ void Rules::check_page(const Pending& pending, const Page& page) {
   const Number limit = std::max(read.before.value_or(last_number), Number{1}) - 1;
   std::optional<Number> previous;
   for (const Message& message : page.messages) {
-    check_content(message);
-    check_numbered(message.room, {}, message.number, message.id);
+    check_content(node, message);
+    check_numbered(node, message.room, {}, message.number, message.id);
+    if (!was_reset_since(pending)) check_in_current_log(message.room, message.number, message.id);
     const bool is_next = !previous || message.number == *previous + 1;
     if (message.room != read.room || !is_next || message.number > limit) {
       return wrong(" has " + label(message.room, message.number) + " out of place");
     }
     previous = message.number;
   }
-  if (page.messages.size() > config_.shown_messages) return wrong(" is too long");
+  if (page.messages.size() > config_.shown_messages) {
+    return wrong(" may have only " + std::to_string(config_.shown_messages));
+  }
   if (previous && page.messages.size() < config_.shown_messages) {
     require_dropped(page.messages.front().number - 1);
   }
   const Number newest = std::min(limit, pending.last_sent);
-  if (!has_resets_ && previous.value_or(0) < newest) require_dropped(newest);
+  if (!was_reset_since(pending) && previous.value_or(0) < newest) require_dropped(newest);
 }
 
 std::optional<Refusal> Rules::exceeded_limit(const Command& command) const {

@@ -12,6 +12,7 @@
 #include "rule.hpp"
 #include "sim/explain.hpp"
 #include "simulator.hpp"
+#include "storage.hpp"
 #include "system.hpp"
 #include "system/cores.hpp"
 
@@ -62,9 +63,18 @@ Mistake on_pushed(const std::function<void(E&, std::vector<core::SessionId>&)>& 
   }};
 }
 
+/// Leaves these records out of every snapshot.
+Mistake in_snapshots(const std::function<bool(const Record&)>& is_left_out) {
+  return {.after = [is_left_out](const Input&, Ready& ready) {
+    for (auto& write : ready.writes) {
+      if (write.lane == core::Lane::bulk) std::erase_if(write.records, is_left_out);
+    }
+  }};
+}
+
 /// The explanation of the first script that fails.
 std::string explained(const Mistake& mistake) {
-  constexpr std::uint64_t scripts = 24;
+  constexpr std::uint64_t scripts = 26;
   constexpr std::uint32_t max_seconds = 120;
   MistakenChat::mistake() = mistake;
   sys::use_class<Definition, MistakenChat>();
@@ -100,6 +110,48 @@ TEST(ChatRules, CatchAMessageThatIsNeverWritten) {
                     if (message != nullptr && message->number == 2) write.records.clear();
                   }
                 }});
+}
+
+TEST(ChatRules, CatchASnapshotThatSkipsAMessage) {
+  expect_broken("said-once: Durability", in_snapshots([](const Record& record) {
+                  const auto* message = std::get_if<Message>(&record);
+                  return message != nullptr && message->room == "alps" && message->number == 2;
+                }));
+}
+
+TEST(ChatRules, CatchASnapshotThatForgetsADeletion) {
+  expect_broken("said-once: Durability", in_snapshots([](const Record& record) {
+                  const auto* opened = std::get_if<Opened>(&record);
+                  return opened != nullptr && opened->room;
+                }));
+}
+
+TEST(ChatRules, CatchADeletionThatIsAcknowledgedEarly) {
+  expect_broken("said-once: Clean Reset", {.after = [](const Input& input, Ready& ready) {
+                  const auto* request = std::get_if<core::Request<Protocol>>(&input);
+                  if (request == nullptr || ready.writes.empty()) return;
+                  ready.replies.push_back({request->session, request->request, Left{"darkroom"}});
+                }});
+}
+
+TEST(ChatRules, CatchWhatOutlivesADeletion) {
+  const core::NodeId broker{1};
+  Storage storage{Config{}};
+  core::WriteSeq seq;
+  const auto store = [&](const Record& record) {
+    ++seq.value;
+    auto wrong = storage.on_write(broker, {core::Lane::control, seq, {}, {}, {record}});
+    storage.on_persisted(broker, {core::Lane::control, seq});
+    return wrong;
+  };
+  EXPECT_FALSE(store(Message{"alps", 1, "old", "Ann", "Hi", 0}));
+  EXPECT_FALSE(storage.check_at_broker("alps", 1, "old"));
+  EXPECT_FALSE(store(Opened{7, "alps"}));
+  EXPECT_TRUE(storage.check_at_broker("alps", 1, "old"));
+  EXPECT_FALSE(store(Message{"alps", 1, "new", "Ann", "Hi", 0}));
+  EXPECT_TRUE(storage.check_at_broker("alps", 1, "old"));
+  EXPECT_FALSE(store(Opened{8, "alps"}));
+  EXPECT_TRUE(store(Message{"alps", 2, "late", "Ann", "Hi", 0}));
 }
 
 TEST(ChatRules, CatchAnUnjustifiedRejection) {
@@ -198,6 +250,27 @@ TEST(ChatRules, CatchAClientThatRaisesSeen) {
   retry.calls = {{{2}, Say{"alps", std::string(32, 'a'), 4, "Hi"}}};
   EXPECT_EQ(rules.on_step(core::Timeout{}, retry).value_or(Violation{}).what,
             "posted in alps with seen=4, but its previous attempt had 3");
+}
+
+TEST(ChatRules, CatchAClientThatKeepsSeenAfterAReset) {
+  ClientRules rules;
+  ClientReady ready;
+  ready.outcomes = {{Joined{"alps", 1, 1, 5}, {}}};
+  ready.calls = {{{1}, Say{"alps", std::string(32, 'a'), 3, "Hi"}}};
+  EXPECT_FALSE(rules.on_step(core::Connected{}, ready));
+  ready.outcomes = {{Joined{"alps", 2, 1, 5}, {}}};
+  EXPECT_EQ(rules.on_step(core::Timeout{}, ready).value_or(Violation{}).what,
+            "posted in alps with seen=3, but a retry after a reset must have 0");
+}
+
+TEST(ChatExplanations, NameTheServerAndSummarizeOtherMessages) {
+  const std::string text = explained(on_pushed<Message>([](Message& message, SessionList& to) {
+    if (message.number == 8) to.clear();
+  }));
+  EXPECT_TRUE(text.contains("Pat (connection 1) on node 2 was never sent message 8")) << text;
+  EXPECT_TRUE(text.contains("(clients posted messages 2-7)")) << text;
+  EXPECT_TRUE(text.contains("began writing ID m8 as message 8\n")) << text;
+  EXPECT_TRUE(text.contains("durable: messages 1-8 on node 1\n")) << text;
 }
 
 TEST(ChatExplanations, ShowOnlyTheDuplicatedMessage) {

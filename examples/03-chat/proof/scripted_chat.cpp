@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <span>
 #include <utility>
 
 #include "commands.hpp"
@@ -19,6 +20,7 @@ constexpr std::uint64_t max_steps = 50'000;
 
 ScriptedChat::ScriptedChat(const Options& options, sim::Transcript* transcript)
     : options_(options), transcript_(transcript), promises_(options) {
+  promises_.allow_data_loss(false);
   for (std::uint32_t node = 1; node <= 1 + options.servers; ++node) start({node});
 }
 
@@ -176,9 +178,25 @@ void ScriptedChat::wait(std::uint32_t ms) {
   }
 }
 
+std::uint32_t ScriptedChat::wait_for_heartbeat(core::NodeId server) {
+  const auto is_heartbeat = [&](const Packet& packet) {
+    return packet.from == server && std::holds_alternative<Report>(packet.letter);
+  };
+  const std::size_t before = sent_.size();
+  std::uint32_t ms = 0;
+  while (ms < options_.report_ms &&
+         std::ranges::none_of(std::span(sent_).subspan(before), is_heartbeat)) {
+    wait(tick_ms);
+    ms += tick_ms;
+  }
+  return ms;
+}
+
 void ScriptedChat::settle(std::uint32_t ms) {
   wait(ms);
-  if (!is_over()) promises_.check_settled();
+  if (is_over()) return;
+  promises_.check_settled();
+  if (is_over()) narrator_.note(time_, "every client should have been up to date by now");
 }
 
 // ---- Resources ----------------------------------------------------------------------------------
@@ -237,12 +255,18 @@ void ScriptedChat::post(const Member& member, int count, const std::string& room
   for (; count > 0; --count) request(member, draft(room));
 }
 
-void ScriptedChat::request(const Member& member, const Command& command) {
+void ScriptedChat::send(const Member& member, const Command& command) {
   response_.reset();
   if (!names_.contains(member.session)) return;
   pending_[{++requests_}] = member.session;
   step(member.node, core::Request<Protocol>{member.session, {requests_}, command});
   run();
+}
+
+void ScriptedChat::request(const Member& member, const Command& command) {
+  const bool was_open = is_open(member);
+  send(member, command);
+  if (!was_open) return;
   for (std::uint32_t ms = 0; ms < response_ms && !response_; ms += tick_ms) wait(tick_ms);
 }
 
@@ -283,7 +307,22 @@ void ScriptedChat::resume_disks() {
   run();
 }
 
+void ScriptedChat::finish_writes(core::Lane lane, std::size_t count) {
+  Host& host = hosts_.at(broker);
+  std::optional<core::WriteSeq> last;
+  for (; count > 0; --count) {
+    const auto write = std::ranges::find(host.unsynced, lane, &core::Write<Protocol>::lane);
+    if (write == host.unsynced.end()) break;
+    persist(host, *write);
+    last = write->seq;
+    host.unsynced.erase(write);
+  }
+  if (last) step(broker, core::Persisted{lane, *last});
+  run();
+}
+
 void ScriptedChat::crash(core::NodeId node) {
+  if (is_over()) return;
   note(label(node) + " lost power");
   hosts_.at(node).core.reset();
   hosts_.at(node).unsynced.clear();
@@ -316,12 +355,12 @@ void ScriptedChat::restart_with_empty_disk(core::NodeId node) {
   start(node);
 }
 
-void ScriptedChat::restart_broker_with(const Message& message) {
+void ScriptedChat::restart_broker_with(const std::vector<Record>& records) {
   crash(broker);
-  note("the broker's disk was given " + label(message.room, message.number));
+  note("the broker's disk was given older records");
   Host& host = hosts_.at(broker);
   const core::WriteSeq next{host.disk.last_control.value + 1};
-  persist(host, {core::Lane::control, next, core::WriteKind::log, {}, {message}});
+  persist(host, {core::Lane::control, next, core::WriteKind::log, {}, records});
   start(broker);
 }
 
@@ -329,7 +368,9 @@ void ScriptedChat::restore() {
   crash(broker);
   note("the broker's disk was restored from a backup");
   hosts_.at(broker).disk = backup_;
+  promises_.allow_data_loss(true);
   start(broker);
+  promises_.allow_data_loss(false);
 }
 
 void ScriptedChat::partition(core::NodeId node) {

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <deque>
+#include <functional>
 #include <map>
 #include <optional>
 #include <set>
@@ -46,6 +47,8 @@ class ScriptedChat {
   Say draft(const std::string& room = darkroom);
   void post(const Member& member, int count = 1, const std::string& room = darkroom);
   void request(const Member& member, const Command& command);
+  /// Like request(), but no time passes.
+  void send(const Member& member, const Command& command);
   void expect_rejection(const Member& member, const Command& command, Refusal reason);
   /// Every open connection has had its responses, or a timeout.
   void expect_no_pending_requests();
@@ -53,6 +56,8 @@ class ScriptedChat {
   void expect_steady_presence() { is_presence_steady_ = true; }
   /// To the latest request.
   const std::optional<Result>& response() const { return response_; }
+  /// The log that this user was last told the darkroom is in.
+  Log log_seen_by(const Member& member) { return logs_[{member.name, darkroom}]; }
   bool is_open(const Member& member) const { return names_.contains(member.session); }
   void close(const Member& member);
   void set_slow(const Member& member, bool is_slow);
@@ -62,13 +67,15 @@ class ScriptedChat {
   // Faults.
   void pause_disks() { are_disks_paused_ = true; }
   void resume_disks();
+  /// Makes the broker's next writes in this lane durable at once, although its disk is paused.
+  void finish_writes(core::Lane lane, std::size_t count = SIZE_MAX);
   /// Loses the writes that are not durable.
   void crash(core::NodeId node);
   void start(core::NodeId node);
   void restart_all();
   void restart_with_empty_disk(core::NodeId node);
-  /// Appends the message to the broker's log while it is down.
-  void restart_broker_with(const Message& message);
+  /// Appends the records to the broker's log while it is down.
+  void restart_broker_with(const std::vector<Record>& records);
   void back_up() { backup_ = hosts_.at(broker).disk; }
   void restore();
   void partition(core::NodeId node);
@@ -79,6 +86,8 @@ class ScriptedChat {
 
   /// Lets time pass, by default for longer than any timeout but the broker's.
   void wait(std::uint32_t ms = 1'500);
+  /// Waits for this server's next heartbeat, and returns how many milliseconds that took.
+  std::uint32_t wait_for_heartbeat(core::NodeId server);
   /// Waits, and then checks that all clients are up to date.
   void settle(std::uint32_t ms = 1'500);
 
@@ -152,6 +161,12 @@ class ScriptedChat {
   std::size_t taken_ = 0;  // of sent_
   std::optional<sim::Finding> broken_invariant_;
   core::Digest hash_;
+};
+
+/// One of several runs that share a seed.
+struct ScriptCase {
+  std::function<void(ScriptedChat&)> play;
+  Options options;
 };
 
 }  // namespace chat

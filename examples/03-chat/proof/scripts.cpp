@@ -2,6 +2,7 @@
 
 #include <string>
 
+#include "race_scripts.hpp"
 #include "resource_scripts.hpp"
 #include "scripted_chat.hpp"
 
@@ -230,7 +231,7 @@ void rate_limit(ScriptedChat& chat) {
   const Member pat = chat.enter("Pat", first_server);
   const Member ann = chat.enter("Ann", first_server);
   for (int round = 0; round < 2; ++round) {
-    chat.settle();
+    chat.settle(1'000);  // exactly when the limit starts over
     chat.post(pat, 10);
     chat.expect_rejection(pat, chat.draft(), Refusal::too_fast);
     chat.post(ann);
@@ -369,6 +370,25 @@ sim::Script script_of(std::string_view name, void (*play)(ScriptedChat&), const 
           }};
 }
 
+/// Runs the cases until one fails.
+sim::Script script_of(std::string_view name, const std::vector<ScriptCase>& cases) {
+  return {name, [=](sim::Transcript* transcript) {
+            sim::ScriptedRun all;
+            core::Digest hash;
+            for (const ScriptCase& one : cases) {
+              ScriptedChat chat(one.options, transcript);
+              one.play(chat);
+              sim::ScriptedRun run = chat.result();
+              if (!run.result.noted.empty()) return run;
+              all.result.events += run.result.events;
+              all.result.simulated += run.result.simulated;
+              all.result.hash = hash.add(run.result.hash).value();
+              all.result.tallies = run.result.tallies;
+            }
+            return all;
+          }};
+}
+
 std::vector<sim::Script> shared_scripts(const Options& options,
                                         const std::function<bool()>& uses_broker) {
   const auto script = [&](std::string_view name, void (*play)(ScriptedChat&)) {
@@ -443,6 +463,8 @@ std::vector<sim::Script> all_scripts() {
   scripts.push_back(script_of("deleted-room", deleted_room, options, always));
   scripts.push_back(script_of("restored-backup", restored_backup, options, always));
   for (sim::Script& script : resource_scripts()) scripts.push_back(std::move(script));
+  scripts.push_back(script_of("races", race_cases()));
+  scripts.push_back(script_of("boundaries", resources::boundary_cases()));
   return scripts;
 }
 

@@ -21,9 +21,10 @@ class Storage {
   explicit Storage(const Config& config)
       : kept_messages_(config.kept_messages), kept_bytes_(config.kept_bytes) {}
 
-  /// Reports a durable message that the node has not recovered.
+  /// Reports a durable message or deletion that the node has not recovered.
   std::optional<Violation> on_start(core::NodeId node, const core::Recovered<Protocol>& recovered);
-  void on_write(core::NodeId node, const core::Write<Protocol>& write);
+  /// Reports a message that continues the numbers of a deleted room.
+  std::optional<Violation> on_write(core::NodeId node, const core::Write<Protocol>& write);
   void on_persisted(core::NodeId node, const core::Persisted& persisted);
 
   /// False for a core that keeps everything in memory.
@@ -34,6 +35,15 @@ class Storage {
   bool may_have_dropped(const std::string& room, Number number) const;
   /// The room's current log and last durable number at the broker.
   std::pair<Log, Number> at_broker(const std::string& room) const;
+  /// Reports a message that is not in the broker's current log.
+  std::optional<Violation> check_at_broker(const std::string& room, Number number,
+                                           const std::string& id) const;
+  /// Changes whenever the broker restarts, or a new log becomes durable.
+  std::uint64_t broker_version() const { return disk_of(broker).version; }
+  /// Whether the broker has lost messages, and has not started a new log yet.
+  bool is_rolled_back() const { return disk_of(broker).is_rolled_back; }
+  /// The durable messages of a room. Until a restart, they include those that it has dropped.
+  std::vector<Number> numbers_on(core::NodeId node, const std::string& room) const;
   /// How many rooms have had a message written.
   std::uint64_t rooms() const { return rooms_.size(); }
   void add_to(core::Digest& digest) const;
@@ -44,14 +54,34 @@ class Storage {
     std::set<std::pair<Number, std::string>> durable;
   };
 
-  struct Disk {
-    std::deque<core::Write<Protocol>> unsynced;
-    std::map<std::string, Number> last;
+  using Ids = std::map<Number, std::string>;
+
+  struct Contents {
+    std::map<std::string, Ids> messages;
     Log log = 0;
     std::map<std::string, Log> room_logs;
+
+    void apply(const Record& record);
+    const Ids& ids_in(const std::string& room) const;
+    Log log_of(const std::string& room) const;
   };
 
+  struct Disk {
+    Contents durable;
+    std::deque<core::Write<Protocol>> unsynced;
+    std::set<std::string> emptied;  // rooms whose latest write is their deletion
+    std::uint64_t version = 0;
+    bool is_rolled_back = false;
+  };
+
+  static constexpr core::NodeId broker{1};
+
+  const Disk& disk_of(core::NodeId node) const;
   void make_durable(Disk& disk, const std::vector<Record>& records);
+  std::optional<std::string> lost_message(const std::string& room, const Ids& before,
+                                          const Ids& after) const;
+  static std::optional<std::string> lost_deletion(const std::string& room, const Contents& written,
+                                                  const Contents& recovered);
 
   std::uint64_t kept_messages_;
   std::uint64_t kept_bytes_;

@@ -10,6 +10,16 @@ TEST(Log, AReplyWaitsUntilItsWriteIsDurable) {
   EXPECT_EQ(bench.persist().size(), 1U);
 }
 
+TEST(Log, ARejectionWaitsForTheWriteThatCausedIt) {
+  Bench bench;
+  bench.enqueue("1");
+  const Command ack = ack_of(first_task(bench.lease()));
+  bench.ask(ack);
+  EXPECT_TRUE(bench.ask(ack).empty())
+      << "The reply to a repeated ack reveals that the task is completed, which a crash can still "
+         "undo. Hold a reply for earlier writes even if its own step wrote nothing.";
+}
+
 TEST(Log, AnAcknowledgedTaskSurvivesACrash) {
   Bench bench;
   const TaskId task = bench.enqueue("photo 17");

@@ -47,6 +47,9 @@ TEST(OldAnswer, AReadWaitsForTheVersionThatItsClientHasSeen) {
   ASSERT_NE(seen, nullptr);
   EXPECT_EQ(value_in(bench.ask(Get{"alps", Level::one, seen->version}, 1)), "new.jpg")
       << "is_done must be false while the newest version is below operation.at_least.";
+  EXPECT_EQ(value_in(bench.ask(Get{"alps", Level::one}, 1)), "new.jpg")
+      << "Node 1 returned the new value without storing it, and then returned the old one. "
+         "is_done must be false until this node has the newest version.";
 }
 
 }  // namespace store

@@ -44,7 +44,7 @@ def try_answer(exercise: Exercise) -> int:
         print(f"The simulator ended early: {verdict.crashed}", *places, sep="\n")
         return NOT_KEPT
     if not tests.good and not verdict.broken():
-        print(f"The simulator found nothing more in {verdict.seeds:,} runs. Fix the unit tests first.")
+        print(f"The simulator found nothing more in {runs(verdict.seeds)}. Fix the unit tests first.")
         return NOT_KEPT
     tell_promises(verdict)
     if verdict.broken():
@@ -100,12 +100,15 @@ def report_of(tests: build.Tests, title: str = "unit tests") -> str:
     return "\n".join([f"{title} passed: {tests.passed}{rest}", *lines])
 
 
+def runs(count: int) -> str:
+    return "1 run" if count == 1 else f"{count:,} runs"
+
+
 def tell_promises(verdict: build.Verdict) -> None:
-    print(f"promises kept: {len(verdict.kept())} of {len(verdict.broke)}, "
-          f"in {verdict.seeds:,} runs")
+    print(f"promises kept: {len(verdict.kept())} of {len(verdict.broke)}, in {runs(verdict.seeds)}")
     fared = "unknown" if verdict.others() else "kept   "
     for promise, seeds in verdict.broke.items():
-        print(f"  {fared} {promise}" if seeds == 0 else f"  broken  {promise}, in {seeds:,} runs")
+        print(f"  {fared} {promise}" if seeds == 0 else f"  broken  {promise}, in {runs(seeds)}")
     if others := verdict.others():
         print(f"  failed  some runs in another way: {', '.join(others)}")
 

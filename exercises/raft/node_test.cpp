@@ -245,6 +245,22 @@ TEST_F(Step3, SurvivesDuplicateReplies) {
           "One rejection arrived four times, and node 2 never caught up. Is next_index below 1?");
 }
 
+TEST_F(Step3, AReelectedLeaderStartsWithNoAcknowledgments) {
+  const Term first = elect();
+  for (const char* text : {"a", "b", "c"}) write(text);
+  follow(2);
+  const std::vector log{entry(2, "w"), entry(2, "x"), entry(2, "y"), entry(2, "z")};
+  append({{2}, 0, {0}, log, 0});
+  elect();
+  receive(3, Appended{first, 3});
+  REQUIRE(writes_in(follow(2, {log[0]})) == log,
+          "Node 2 acknowledged entries in term 1 that were replaced in term 2, and it never\n"
+          "caught up in term 3. Reset match_index after every election.");
+  REQUIRE(writes_in(follow(3, {log[0]})) == log,
+          "A reply from term 1 arrived in term 3, and its sender never caught up.\n"
+          "Ignore replies from earlier terms.");
+}
+
 // ---- Step 4: commit -----------------------------------------------------------------------------
 
 using Step4 = Script;

@@ -78,7 +78,7 @@ class InPython(ClusterTest):
         self.assertEqual(leader.get_once("key"), 503)
 
     def test_the_earlier_stages_run_in_place_and_break_only_the_next_promise(self):
-        for stage, kept, seeds in (("1-election", 2, "8..8"), ("2-log", 4, "0..7")):
+        for stage, kept, seeds in (("1-election", 2, "9..9"), ("2-log", 4, "0..8")):
             flags = ("--core", self.core(EXAMPLE / "stages" / stage), "--promises", kept + 1, "--seeds", seeds)
             _, output = self.run_to_end(NODE.with_name("raft_promises"), "sim", *flags)
             self.assertIn(f"promises kept: {kept} of {kept + 1}\n", output)

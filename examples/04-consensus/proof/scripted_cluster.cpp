@@ -5,7 +5,6 @@
 #include <iterator>
 
 #include "messages_wire.hpp"
-#include "raft_sim.hpp"
 #include "sim/text.hpp"
 #include "wire/contract.hpp"
 
@@ -13,9 +12,9 @@ namespace raft {
 
 namespace {
 
-Options scripted_options() {
+Options scripted_options(std::uint32_t nodes) {
   Options options;
-  options.nodes = 5;
+  options.nodes = nodes;
   options.max_entries = 1;  // so that an old entry is acknowledged without the new one after it
   options.pre_vote = 0;     // these two would prevent the elections that scripts need
   options.check_quorum = 0;
@@ -36,9 +35,9 @@ bool connects(const ScriptedCluster::Packet& packet, ScriptedCluster::Id node,
 
 }  // namespace
 
-ScriptedCluster::ScriptedCluster(sim::Transcript* transcript)
-    : transcript_(transcript), promises_(scripted_options()) {
-  for (Id node = 1; node <= scripted_options().nodes; ++node) start(node);
+ScriptedCluster::ScriptedCluster(std::uint32_t nodes, sim::Transcript* transcript)
+    : options_(scripted_options(nodes)), transcript_(transcript), promises_(options_) {
+  for (Id node = 1; node <= nodes; ++node) start(node);
 }
 
 // ---- Running the nodes --------------------------------------------------------------------------
@@ -51,7 +50,7 @@ bool ScriptedCluster::is_over() const {
 
 void ScriptedCluster::start(Id node) {
   Host& host = hosts_[node];
-  host.core.emplace(System::config(scripted_options(), {node}), node);
+  host.core.emplace(System::config(options_, {node}), node);
   step(node, core::Start<Protocol>{host.disk, ++host.starts, core::DiskId{node}});
 }
 

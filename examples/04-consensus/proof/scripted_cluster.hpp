@@ -1,4 +1,4 @@
-// Five nodes of any core, where a script decides which timer fires and which message arrives.
+// A cluster of any core, where a script decides which timer fires and which message arrives.
 //
 // A script asserts nothing: Promises checks it like any other run, and after the first violation
 // its remaining steps do nothing. Each node has its own clock, which moves only to its next
@@ -14,6 +14,7 @@
 
 #include "narrator.hpp"
 #include "promises.hpp"
+#include "raft_sim.hpp"
 #include "sim/scripts.hpp"
 #include "sim/transcript.hpp"
 #include "system.hpp"
@@ -22,7 +23,7 @@ namespace raft {
 
 class ScriptedCluster {
  public:
-  using Id = std::uint32_t;  // 1 to 5
+  using Id = std::uint32_t;  // from 1
   using Ids = std::set<Id>;
 
   struct Packet {
@@ -33,7 +34,7 @@ class ScriptedCluster {
   using Packets = std::vector<Packet>;
 
   /// `transcript` may be null.
-  explicit ScriptedCluster(sim::Transcript* transcript);
+  ScriptedCluster(std::uint32_t nodes, sim::Transcript* transcript);
 
   /// Tells the reader what the script does next.
   void note(const std::string& sentence);
@@ -74,6 +75,7 @@ class ScriptedCluster {
   void fire_timer(Id node);
   void deliver_all(const Filter& filter);
 
+  Options options_;
   sim::Transcript* transcript_;
   Promises promises_;
   Narrator narrator_;

@@ -157,9 +157,21 @@ void vote_crash_vote(ScriptedCluster& cluster) {
   cluster.replicate(3, {4, 5});
 }
 
-sim::Script on_five_nodes(std::string_view name, void (*play)(ScriptedCluster&)) {
-  return {name, [play](sim::Transcript* transcript) {
-            ScriptedCluster cluster(transcript);
+void two_halves(ScriptedCluster& cluster) {
+  cluster.note("the cluster has four nodes, and node 1 reaches only node 2");
+  cluster.elect(1, {2});
+  cluster.elect(1, {2, 3});
+  cluster.replicate(1, {2, 3, 4});
+  cluster.note("a partition splits the four nodes in half; a client writes to node 1");
+  cluster.write(1);
+  cluster.replicate(1, {2});
+  cluster.note("the partition heals");
+  cluster.replicate(1, {2, 3, 4});
+}
+
+sim::Script on_nodes(std::uint32_t nodes, std::string_view name, void (*play)(ScriptedCluster&)) {
+  return {name, [nodes, play](sim::Transcript* transcript) {
+            ScriptedCluster cluster(nodes, transcript);
             play(cluster);
             return cluster.result();
           }};
@@ -169,14 +181,15 @@ sim::Script on_five_nodes(std::string_view name, void (*play)(ScriptedCluster&))
 
 sim::Program with_scripts(const sim::Program& random) {
   return sim::with_scripts(random, {
-                                       on_five_nodes("two-candidates", two_candidates),
-                                       on_five_nodes("late-votes", late_votes),
-                                       on_five_nodes("minority-leader", minority_leader),
-                                       on_five_nodes("outdated-candidate", outdated_candidate),
-                                       on_five_nodes("figure-8", figure_8),
-                                       on_five_nodes("late-acks", late_acks),
-                                       on_five_nodes("late-appends", late_appends),
-                                       on_five_nodes("vote-crash-vote", vote_crash_vote),
+                                       on_nodes(5, "two-candidates", two_candidates),
+                                       on_nodes(5, "late-votes", late_votes),
+                                       on_nodes(5, "minority-leader", minority_leader),
+                                       on_nodes(5, "outdated-candidate", outdated_candidate),
+                                       on_nodes(5, "figure-8", figure_8),
+                                       on_nodes(5, "late-acks", late_acks),
+                                       on_nodes(5, "late-appends", late_appends),
+                                       on_nodes(5, "vote-crash-vote", vote_crash_vote),
+                                       on_nodes(4, "two-halves", two_halves),
                                    });
 }
 

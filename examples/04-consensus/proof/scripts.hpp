@@ -6,7 +6,7 @@
 
 namespace raft {
 
-/// Makes seeds 0 to 7 of `random` run the scripts instead, unless --set is given.
+/// Makes seeds 0 to 8 of `random` run the scripts instead, unless --set is given.
 sim::Program with_scripts(const sim::Program& random);
 
 }  // namespace raft

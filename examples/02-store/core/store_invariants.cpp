@@ -6,8 +6,10 @@ namespace store {
 
 core::Violation Store::check_invariants(bool full) const {
   if (last_number_ == 0) return {};
-  if (role_ != Role::candidate && !promises_.empty())
-    return "it holds votes but is not a candidate";
+  if (role_ != Role::candidate && !promises_.empty()) {
+    return "it is not a candidate in epoch " + std::to_string(epoch_) +
+           ", but still holds votes for epoch " + std::to_string(promises_.begin()->second.epoch);
+  }
   if (role_ == Role::leader && leader_ != config_.self) return "it leads but follows another node";
   const bool is_own_epoch =
       epoch_ % config_.members.size() == config_.self.value % config_.members.size();

@@ -4,12 +4,12 @@ lab_library(store_proof
   LINKS store_client sim check)
 
 # Any core of the store, judged by its promises alone: built once for all of them.
-lab_library(store_scripts SOURCES scripted_cluster.cpp scripts.cpp LINKS store_any store_proof)
+lab_library(store_scripts SOURCES scripted_cluster.cpp scenario.cpp scripts.cpp LINKS store_any store_proof)
 lab_library(store_any_sim SOURCES simulator.cpp LINKS store_scripts)
 
 # The shipped core, which must also behave as its README says.
 lab_library(store_scenarios
-  SOURCES rebootstrap.cpp scenario.cpp scenarios_operators.cpp scenarios_failover.cpp
+  SOURCES rebootstrap.cpp scenarios_operators.cpp scenarios_failover.cpp
           scenarios_requests.cpp scenarios_storage.cpp scenarios_client.cpp
   LINKS store_scripts)
 lab_program(store_sim SOURCES store_sim_main.cpp LINKS store_core store_scenarios)

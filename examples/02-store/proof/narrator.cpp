@@ -45,6 +45,7 @@ void Narrator::on_input(core::Instant at, core::NodeId node, const core::Input<P
   now_ = at;
   if (const auto* start = std::get_if<core::Start<Protocol>>(&input)) {
     disks_.start(node, start->recovered);
+    compared_[node].clear();
     if (!beliefs_.insert_or_assign(node, Belief{}).second) add(node, "restarted");
   } else if (const auto* persisted = std::get_if<core::Persisted>(&input)) {
     for (const Record& record : disks_.persisted(node, *persisted)) on_durable(node, record);
@@ -71,6 +72,13 @@ void Narrator::on_receive(core::NodeId node, core::NodeId from, const Message& m
     if (is_new && !is_late) return;
     add(node, std::string("received a ") + (is_late ? "late" : "duplicate") + " vote from " +
                   label(from) + " for " + epoch_label(vote->epoch));
+  } else if (const auto* forward = std::get_if<Forward>(&message)) {
+    const bool is_new = forwards_.emplace(from, forward->number).second;
+    if (is_new && forward->epoch >= beliefs_[node].epoch) return;
+    add(node,
+        std::string("received a ") + (is_new ? "late" : "duplicate") + " write that " +
+            label(from) + " forwarded in " + epoch_label(forward->epoch),
+        forward->entry.key);
   } else if (const auto* has = std::get_if<Has>(&message)) {
     const auto key = keys_.find({node, has->number});
     if (key == keys_.end() || acknowledgements_.emplace(key->first, from, has->version).second) {
@@ -106,8 +114,13 @@ void Narrator::on_send(core::NodeId node, core::NodeId to, const Message& messag
     add(node, "sent " + label(to) + " a repair with " + label(entry.key, entry.version), entry.key);
   } else if (const auto* ask = std::get_if<Ask>(&message)) {
     keys_[{node, ask->number}] = ask->key;
+    add(node, "asked for the value of " + ask->key + " if newer than " + to_text(ask->known),
+        ask->key);
+  } else if (const auto* compare = std::get_if<Compare>(&message)) {
+    if (compare->step != CompareStep::done) compared_[node].insert(to);
   } else if (const auto* forward = std::get_if<Forward>(&message)) {
-    add(node, "forwarded a write to " + label(to), forward->entry.key);
+    add(node, "forwarded a write at " + label(forward->level) + " to " + label(to),
+        forward->entry.key);
   } else if (const auto* has = std::get_if<Has>(&message)) {
     const auto key = keys_.find({to, has->number});
     if (key == keys_.end()) return;
@@ -116,8 +129,8 @@ void Narrator::on_send(core::NodeId node, core::NodeId to, const Message& messag
 }
 
 void Narrator::on_heartbeat(core::NodeId node, const Heartbeat& heartbeat) {
-  const Belief before =
-      std::exchange(beliefs_[node], {heartbeat.epoch, heartbeat.leader, heartbeat.disk_fault});
+  const Belief before = std::exchange(
+      beliefs_[node], {heartbeat.epoch, heartbeat.leader, heartbeat.disk_fault, heartbeat.copies});
   if (heartbeat.disk_fault != before.disk_fault) {
     add(node, "reported the disk as " + label(heartbeat.disk_fault));
   }
@@ -209,11 +222,26 @@ std::vector<std::string> Narrator::table(const std::string& key) const {
   return rows;
 }
 
+/// Equal digests of different replicas, or a peer that was never asked, show where the bug is.
+std::string Narrator::anti_entropy_row(core::NodeId node) const {
+  constexpr std::uint64_t shown = 1'000'000;
+  const std::set<core::NodeId>& asked = compared_.at(node);
+  return column("  " + label(node) + "  announces digest " +
+                    std::to_string(beliefs_.at(node).digest % shown),
+                42) +
+         "has asked " + (asked.empty() ? "no node" : sim::node_list({asked.begin(), asked.end()})) +
+         " for newer entries";
+}
+
 sim::Account Narrator::account(const sim::Finding& finding) const {
   const std::string key = key_named_in(finding.what);
   sim::Account account;
   account.events = sentences(key);
   account.state = table(key);
+  if (finding.what.starts_with(violation_of(Rule::convergence, ""))) {
+    account.state.emplace_back("          anti-entropy since the last start");
+    for (const auto& [node, belief] : beliefs_) account.state.push_back(anti_entropy_row(node));
+  }
   sim::cite_rule(rule_texts(), finding, account);
   return account;
 }

@@ -38,9 +38,10 @@ class Narrator {
     Epoch epoch = 0;
     core::NodeId leader;
     std::optional<DiskFault> disk_fault;
+    std::uint64_t digest = 0;
   };
 
-  /// The node that sent a Replicate, Repair or Ask, and its number.
+  /// The node that sent a Replicate, Repair, Ask or Forward, and its number.
   using Operation = std::pair<core::NodeId, Number>;
 
   void add(core::NodeId node, const std::string& sentence, const std::string& key = {});
@@ -52,6 +53,7 @@ class Narrator {
   std::string key_named_in(const std::string& violation) const;
   std::vector<std::string> sentences(const std::string& key) const;
   std::vector<std::string> table(const std::string& key) const;
+  std::string anti_entropy_row(core::NodeId node) const;
 
   core::Instant now_;
   std::vector<Event> events_;
@@ -61,6 +63,8 @@ class Narrator {
   std::map<Operation, std::string> keys_;
   std::set<std::tuple<Operation, core::NodeId, Version>> acknowledgements_;  // that have arrived
   std::set<std::tuple<core::NodeId, Epoch, core::NodeId>> votes_;            // the same
+  std::set<Operation> forwards_;                                             // the same
+  std::map<core::NodeId, std::set<core::NodeId>> compared_;  // whom it has asked since it started
 };
 
 }  // namespace store

@@ -15,19 +15,39 @@ Guarantee guarantee_of(Rule rule) {
 
 }  // namespace
 
-std::string unserved_client(sim::ClientId client) {
-  return "long after the faults ended, client " + std::to_string(client.value) +
-         " still had no successful reply";
+void FreshWork::on_submit(sim::ClientId client, const Asked& asked) {
+  if (asked.number < first_fresh_number) return;
+  attempts_.try_emplace({client, asked.number}, Attempt{asked.command, {}});
+}
+
+void FreshWork::on_outcome(sim::ClientId client, const Learned& learned) {
+  const auto attempt = attempts_.find({client, learned.number});
+  if (attempt == attempts_.end()) return;
+  attempt->second.last_result = learned.result;
+  if (is_served(learned.result)) attempts_.erase(attempt);
+}
+
+void FreshWork::on_client_crash(sim::ClientId client) {
+  std::erase_if(attempts_, [&](const auto& attempt) { return attempt.first.first == client; });
+}
+
+std::optional<std::string> FreshWork::unserved() const {
+  if (attempts_.empty()) return {};
+  const auto& [id, attempt] = *attempts_.begin();
+  const std::optional<Result>& result = attempt.last_result;
+  return "long after the faults ended, client " + std::to_string(id.first.value) + "'s " +
+         label(query_of(attempt.command)) + " still had " +
+         (result ? "the result \"" + outcome_label(*result) + '"' : "no result");
+}
+
+void FreshWork::add_to(core::Digest& digest) const {
+  for (const auto& [id, attempt] : attempts_) digest.add(id.first).add(id.second);
 }
 
 Promises::Promises(const Options& options)
     : nodes_(options.nodes), rules_(options.nodes, options.new_cluster != 0) {}
 
 // ---- What clients see ---------------------------------------------------------------------------
-
-void Promises::on_submit(sim::ClientId client, const Asked& asked) {
-  if (asked.number >= first_fresh_number) fresh_.insert({client, asked.number});
-}
 
 void Promises::on_answer(core::Instant at, sim::ClientId client,
                          const core::Answer<ClientProtocol>& answer) {
@@ -36,12 +56,12 @@ void Promises::on_answer(core::Instant at, sim::ClientId client,
 
 void Promises::on_outcome(sim::ClientId client, const Learned& learned) {
   report(Rule::monotonic_reads, answers_.outcome(client, learned));
-  if (is_served(learned.result)) fresh_.erase({client, learned.number});
+  fresh_.on_outcome(client, learned);
 }
 
 void Promises::on_client_crash(sim::ClientId client) {
   answers_.crash(client);
-  std::erase_if(fresh_, [&](const auto& work) { return work.first == client; });
+  fresh_.on_client_crash(client);
 }
 
 // ---- What nodes do ------------------------------------------------------------------------------
@@ -79,12 +99,12 @@ void Promises::report_violations() {
 
 std::optional<std::string> Promises::unserved() const {
   if (!is_judged(Guarantee::copies_agree)) return {};  // then a run waits for nobody
-  if (!fresh_.empty()) return unserved_client(fresh_.begin()->first);
+  if (auto work = fresh_.unserved()) return work;
   return rules_.disks().difference(healed_);
 }
 
 void Promises::on_overdue() {
-  report(fresh_.empty() ? Rule::convergence : Rule::write_availability, unserved());
+  report(fresh_.unserved() ? Rule::write_availability : Rule::convergence, unserved());
 }
 
 void Promises::at_end() {
@@ -105,7 +125,7 @@ std::vector<sim::Tally> Promises::tallies() const {
 void Promises::add_to(core::Digest& digest) const {
   answers_.add_to(digest);
   rules_.add_to(digest);
-  for (const auto& [client, number] : fresh_) digest.add(client).add(number);
+  fresh_.add_to(digest);
 }
 
 }  // namespace store

@@ -6,7 +6,6 @@
 #include <cstdint>
 #include <map>
 #include <optional>
-#include <set>
 #include <span>
 #include <string>
 #include <utility>
@@ -43,14 +42,33 @@ inline constexpr std::array<sim::Promise, 5> all_promises = {{
 
 struct Options;
 
-/// The sentence for a violation of Rule::write_availability.
-std::string unserved_client(sim::ClientId client);
+/// The work of the liveness phase that has not been served yet.
+class FreshWork {
+ public:
+  void on_submit(sim::ClientId client, const Asked& asked);
+  void on_outcome(sim::ClientId client, const Learned& learned);
+  void on_client_crash(sim::ClientId client);
+
+  /// The sentence for a violation of Rule::write_availability, if any work is left.
+  std::optional<std::string> unserved() const;
+  void add_to(core::Digest& digest) const;
+
+ private:
+  struct Attempt {
+    Command command;
+    std::optional<Result> last_result;
+  };
+
+  std::map<std::pair<sim::ClientId, std::uint64_t>, Attempt> attempts_;
+};
 
 class Promises final : public sim::Promises<Protocol, ClientProtocol, Guarantee, all_promises> {
  public:
   explicit Promises(const Options& options);
 
-  void on_submit(sim::ClientId client, const Asked& asked) override;
+  void on_submit(sim::ClientId client, const Asked& asked) override {
+    fresh_.on_submit(client, asked);
+  }
   void on_call(core::Instant at, sim::ClientId client,
                const core::Call<ClientProtocol>& call) override {
     answers_.call(at, client, call);
@@ -84,8 +102,7 @@ class Promises final : public sim::Promises<Protocol, ClientProtocol, Guarantee,
   Answers answers_;
   Rules rules_;
   std::vector<core::NodeId> healed_;
-  std::set<std::pair<sim::ClientId, std::uint64_t>>
-      fresh_;  // work of the liveness phase to be done
+  FreshWork fresh_;
 
   std::uint64_t repaired_ = 0;
   std::uint64_t forwarded_ = 0;

@@ -5,6 +5,9 @@
 #include <utility>
 #include <variant>
 
+#include "messages_wire.hpp"
+#include "wire/wire.hpp"
+
 namespace store {
 
 namespace {
@@ -118,6 +121,20 @@ Query query_of(const Command& command) {
   query.writes = !std::holds_alternative<Get>(command);
   if (const Put* put = std::get_if<Put>(&command)) query.value = put->value;
   return query;
+}
+
+std::string label(const Query& query) {
+  const std::string write = query.value ? "put" : "delete";
+  return (query.writes ? write : "get") + " of " + query.key + " at " + label(query.level);
+}
+
+std::string outcome_label(const Result& result) {
+  if (const auto* found = std::get_if<Found>(&result)) return std::string(found->value.view());
+  if (const auto* refused = std::get_if<Refused>(&result)) {
+    return std::string(wire::name_of(refused->reason));
+  }
+  if (std::holds_alternative<Missing>(result)) return "missing";
+  return std::holds_alternative<Written>(result) ? "written" : "unknown";
 }
 
 }  // namespace store

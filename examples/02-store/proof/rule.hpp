@@ -64,5 +64,9 @@ struct Query {
 };
 
 Query query_of(const Command& command);
+std::string label(const Query& query);  // "delete of alps at quorum"
+
+/// "written", "missing", "unknown", the reason for a rejection, or the value that was found.
+std::string outcome_label(const Result& result);
 
 }  // namespace store

@@ -60,7 +60,11 @@ void Rules::on_start(core::NodeId node, const core::Recovered<Protocol>& recover
     report(Rule::durability, label(node) + " restarted without " + *lost + ", which it had stored");
   }
   if (recovered.last_control.value == 0) voted_.erase(node);  // a new disk
-  on_durable(node, records_in(recovered));
+  const std::vector<Record> records = records_in(recovered);
+  const bool is_in_cluster = std::ranges::any_of(
+      records, [](const Record& record) { return std::holds_alternative<Founding>(record); });
+  recovered_[node] = is_in_cluster ? disks_.epoch(node) : 0;
+  on_durable(node, records);
 }
 
 void Rules::on_write(core::NodeId node, const Record& record) {
@@ -104,12 +108,16 @@ void Rules::check_entry(core::NodeId node, const Entry& entry) {
                             " according to " + label(node);
   Writes& writes = writes_of(entry.key, entry.value);
   if (writes.requested == 0) {
-    report(Rule::validity, claim + ", but no client wrote that");
+    const std::string actual = is_new ? "" : "; that version is " + value_label(known->second);
+    report(Rule::validity, claim + ", but no client wrote that" + actual);
   } else if (!is_new) {
     report(Rule::unique_versions, claim + ", but was " + value_label(known->second) + " before");
   } else if (++writes.versions + writes.rejected > writes.requested) {
-    report(Rule::at_most_once, claim + ", but that write was already applied or rejected");
+    const std::string fate =
+        writes.versions == 1 ? "rejected" : "applied as " + to_text(writes.last_version);
+    report(Rule::at_most_once, claim + ", but that write was already " + fate);
   }
+  writes.last_version = entry.version;
 }
 
 // ---- Replies to clients -------------------------------------------------------------------------
@@ -139,16 +147,22 @@ void Rules::on_reply(core::NodeId node, const core::Reply<Protocol>& reply) {
            label(node) + " sent the wrong kind of result to a request for " + query.key);
     return;
   }
-  if (query.writes && !writes_of(query.key, query.value).is_logged) {
-    report(Rule::write_ahead_logging,
-           label(node) + " acknowledged the " + (query.value ? "put" : "delete") + " of " +
-               query.key + " but never wrote it to disk, so a restart " +
-               (query.value ? "loses it" : "brings the deleted value back"));
-  }
+  if (query.writes) check_logged(node, open.mapped(), *version);
   const Found* found = std::get_if<Found>(&reply.result);
   check_entry(node, {query.key, *version, found != nullptr ? found->value : query.value});
   check_disks(node, query, *version);
   check_order(node, open.mapped(), *version);
+}
+
+void Rules::check_logged(core::NodeId node, const OpenRequest& request, const Version& version) {
+  const Query& query = request.query;
+  const bool deletes_nothing =
+      !query.value && version == Version{} && request.on_own_disk == Version{};
+  if (deletes_nothing || writes_of(query.key, query.value).is_logged) return;
+  report(Rule::write_ahead_logging,
+         label(node) + " acknowledged the " + (query.value ? "put" : "delete") + " of " +
+             query.key + " but never wrote it to disk, so a restart " +
+             (query.value ? "loses it" : "brings the deleted value back"));
 }
 
 void Rules::check_disks(core::NodeId node, const Query& query, const Version& version) {
@@ -198,6 +212,7 @@ void Rules::add_to(core::Digest& digest) const {
   digest.add(std::uint64_t{has_elections_});
   for (const auto& [epoch, node] : leaders_) digest.add(epoch).add(node);
   for (const auto& [node, epoch] : voted_) digest.add(node).add(epoch);
+  for (const auto& [node, epoch] : recovered_) digest.add(node).add(epoch);
   for (const auto& [id, voters] : votes_) {
     for (const core::NodeId voter : voters) digest.add(id.first).add(id.second).add(voter);
   }

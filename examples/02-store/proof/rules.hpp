@@ -59,6 +59,7 @@ class Rules {
     std::uint64_t requested = 0;
     std::uint64_t rejected = 0;
     std::uint64_t versions = 0;
+    Version last_version;
     bool is_logged = false;  // by any node, durably or not
   };
 
@@ -69,6 +70,7 @@ class Rules {
   void on_durable(core::NodeId node, const std::vector<Record>& records);
   void on_request(core::NodeId node, const core::Request<Protocol>& request);
   void on_reply(core::NodeId node, const core::Reply<Protocol>& reply);
+  void check_logged(core::NodeId node, const OpenRequest& request, const Version& version);
   void check_entry(core::NodeId node, const Entry& entry);
   void check_disks(core::NodeId node, const Query& query, const Version& version);
   void check_order(core::NodeId node, const OpenRequest& request, const Version& version);
@@ -77,6 +79,7 @@ class Rules {
   // rules_peers.cpp: messages between nodes.
   void on_receive(core::NodeId node, core::NodeId from, const Message& message);
   void on_send(core::NodeId node, core::NodeId to, const Message& message);
+  void check_recovery(core::NodeId node, const Heartbeat& heartbeat);
   void check_vote(core::NodeId node, Epoch epoch);
   void check_leader(core::NodeId node, const Replicate& replicate);
   void check_has(core::NodeId node, core::NodeId to, const Has& has);
@@ -99,7 +102,8 @@ class Rules {
   bool has_elections_ = false;  // the early stages never ask for votes
   std::map<Epoch, core::NodeId> leaders_;
   std::map<core::NodeId, Epoch> voted_;
-  std::map<std::pair<core::NodeId, Epoch>, std::set<core::NodeId>> votes_;        // as received
+  std::map<core::NodeId, Epoch> recovered_;                                 // see check_recovery()
+  std::map<std::pair<core::NodeId, Epoch>, std::set<core::NodeId>> votes_;  // as received
   std::map<std::tuple<core::NodeId, core::NodeId, Number>, Exchange> exchanges_;  // receiver first
 };
 

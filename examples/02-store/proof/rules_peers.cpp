@@ -25,9 +25,19 @@ void Rules::on_receive(core::NodeId node, core::NodeId from, const Message& mess
 
 void Rules::on_send(core::NodeId node, core::NodeId to, const Message& message) {
   if (std::holds_alternative<Stand>(message)) has_elections_ = true;
+  if (const auto* heartbeat = std::get_if<Heartbeat>(&message)) check_recovery(node, *heartbeat);
   if (const auto* vote = std::get_if<Promised>(&message)) check_vote(node, vote->epoch);
   if (const auto* replicate = std::get_if<Replicate>(&message)) check_leader(node, *replicate);
   if (const auto* has = std::get_if<Has>(&message)) check_has(node, to, *has);
+}
+
+/// A new cluster may form after the disks with the last votes are lost. Its first epoch must still
+/// exceed those of all entries, so a core that records clusters has to recover them too.
+void Rules::check_recovery(core::NodeId node, const Heartbeat& heartbeat) {
+  if (heartbeat.epoch >= recovered_[node]) return;
+  report(Rule::durability, label(node) + " announced " + epoch_label(heartbeat.epoch) +
+                               " after a restart, although its disk has an entry or a vote from " +
+                               epoch_label(recovered_[node]));
 }
 
 void Rules::check_vote(core::NodeId node, Epoch epoch) {

@@ -173,6 +173,28 @@ TEST_F(StoreRules, ADeleteThatIsOnlyInMemoryIsReportedAsNeverWritten) {
   EXPECT_EQ(broken(), (Broken{Rule::write_ahead_logging, Rule::write_quorum}));
 }
 
+TEST_F(StoreRules, DeletingAKeyThatNeverExistedNeedsNoWrite) {
+  request(3, Delete{"alps"});
+  reply(3, Written{});
+  EXPECT_EQ(broken(), Broken{});
+  put(alps({1, 1}, "lake"), {1, 2, 3});
+  request(3, Delete{"alps"});
+  reply(3, Written{});
+  EXPECT_EQ(broken(), Broken{Rule::write_ahead_logging});
+}
+
+TEST_F(StoreRules, AMemberOfAClusterRecoversTheEpochsOfItsEntries) {
+  const Entry lake = alps({5, 1}, "lake");
+  put(lake, {1, 2});
+  restart(1, {Promise{3}, lake});
+  send(1, 3, Heartbeat{3, {}});
+  restart(2, {Founding{{{1}, {2}, {3}}}, Promise{3}, lake});
+  send(2, 3, Heartbeat{5, {}});
+  EXPECT_EQ(broken(), Broken{});
+  send(2, 3, Heartbeat{3, {}});
+  EXPECT_EQ(broken(), Broken{Rule::durability});
+}
+
 TEST_F(StoreRules, ANewClusterFormsOnlyFromEqualDisks) {
   const Entry lake = alps({1, 1}, "lake");
   put(lake, {1, 2});

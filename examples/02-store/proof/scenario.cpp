@@ -3,21 +3,17 @@
 #include <algorithm>
 #include <cstddef>
 
-#include "messages_wire.hpp"
-#include "wire/wire.hpp"
+#include "sim/rule_text.hpp"
 
 namespace store {
 
 namespace {
 
-/// The checker that reports an unmet expectation.
-constexpr std::string_view documented_behavior = "documented-behavior";
-
 /// Stops at the first case that fails.
 sim::ScriptedRun play_topic(const Topic& topic, sim::Transcript* transcript) {
   sim::ScriptedRun all;
   for (const Topic::Case& one : topic.cases) {
-    Scenario scenario(one.nodes, transcript);
+    Scenario scenario(one.nodes, topic.has_operator, transcript);
     scenario.note("scenario: " + std::string(one.about));
     one.play(scenario);
     sim::ScriptedRun run = scenario.result();
@@ -27,9 +23,9 @@ sim::ScriptedRun play_topic(const Topic& topic, sim::Transcript* transcript) {
     if (run.result.noted.empty()) continue;
     sim::Finding& first = all.result.noted.front();
     if (first.checker == documented_behavior) {
-      first.what = std::string(one.about) + ": " + first.what;
-      all.account.rule = topic.requirement;
-      all.account.reading = "examples/02-store/README.md, \"" + std::string(topic.section) + "\"";
+      first = {std::string(topic.checker), std::string(one.about) + ": " + first.what};
+      const sim::RuleText rule{one.about, topic.requirement, topic.page, topic.section};
+      sim::cite_rule({&rule, 1}, first, all.account);
     }
     break;
   }
@@ -40,8 +36,8 @@ sim::ScriptedRun play_topic(const Topic& topic, sim::Transcript* transcript) {
 
 // ---- Steps --------------------------------------------------------------------------------------
 
-Scenario::Scenario(std::uint32_t nodes, sim::Transcript* transcript)
-    : ScriptedCluster(nodes, true, transcript) {
+Scenario::Scenario(std::uint32_t nodes, bool has_operator, sim::Transcript* transcript)
+    : ScriptedCluster(nodes, has_operator, transcript) {
   config().heartbeat_ms = heartbeat.count();
   config().silence_ms = silence.count();
   config().steady_ms = steady.count();
@@ -117,9 +113,7 @@ void Scenario::expect(const std::string& what, std::uint64_t actual, std::uint64
 
 void Scenario::expect_reply(Ticket ticket, const std::string& expected) {
   const auto& [command, result] = history().requests[ticket];
-  const Query query = query_of(command);
-  expect(std::string("the result of a ") + (query.writes ? "write" : "read") + " of " + query.key +
-             " at " + label(query.level),
+  expect("the result of the " + label(query_of(command)),
          '"' + (result ? outcome_label(*result) : "pending") + '"', '"' + expected + '"');
 }
 
@@ -142,26 +136,15 @@ void Scenario::expect_disk(Id node, const std::string& expected) {
          label(heartbeat_of(node).disk_fault), expected);
 }
 
-std::string outcome_label(const Result& result) {
-  if (const auto* found = std::get_if<Found>(&result)) return std::string(found->value.view());
-  if (const auto* refused = std::get_if<Refused>(&result)) {
-    return std::string(wire::name_of(refused->reason));
-  }
-  if (std::holds_alternative<Missing>(result)) return "missing";
-  return std::holds_alternative<Written>(result) ? "written" : "unknown";
-}
-
 Put put_photo(const std::string& photo, Level level) { return {"alps", core::Bytes(photo), level}; }
 
-std::vector<sim::Script> shipped_scripts() {
+std::vector<sim::Script> scripts_of(const std::vector<Topic>& topics) {
   std::vector<sim::Script> scripts;
-  for (const Topic& topic :
-       {new_cluster_topic(), rollback_topic(), failover_topic(), disk_health_topic(),
-        requests_topic(), anti_entropy_topic(), snapshots_topic(), client_topic()}) {
+  for (const Topic& topic : topics) {
     const auto play = [topic](sim::Transcript* transcript) {
       return play_topic(topic, transcript);
     };
-    scripts.push_back({topic.name, play});
+    scripts.push_back({topic.name, play, topic.settings});
   }
   return scripts;
 }

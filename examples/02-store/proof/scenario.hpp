@@ -1,5 +1,5 @@
-// Scripts for the shipped core alone. Besides keeping the promises, it must do what its README
-// says, so these scripts also state what they expect to see from outside.
+// Scripts that also state what they expect to see from outside. Besides keeping the promises, the
+// shipped core must do what its README says, and an answer what its exercise says.
 #pragma once
 
 #include <chrono>
@@ -24,7 +24,7 @@ class Scenario : public ScriptedCluster {
   /// From the last heartbeat of a leader until its successor serves writes.
   static constexpr std::chrono::milliseconds failover = silence + heartbeat;
 
-  Scenario(std::uint32_t nodes, sim::Transcript* transcript);
+  Scenario(std::uint32_t nodes, bool has_operator, sim::Transcript* transcript);
 
   /// Starts the nodes that are down, and waits until the highest leads.
   void launch();
@@ -79,11 +79,11 @@ class Scenario : public ScriptedCluster {
   std::size_t marked_writes_ = 0;
 };
 
-/// "written", "missing", "unknown", the reason for a rejection, or the value that was found.
-std::string outcome_label(const Result& result);
-
 /// A put of the album "alps".
 Put put_photo(const std::string& photo, Level level = Level::quorum);
+
+/// The checker that reports an unmet expectation, unless a topic names a promise.
+inline constexpr std::string_view documented_behavior = "documented-behavior";
 
 /// Scenarios that share a seed. Each runs on a cluster of its own.
 struct Topic {
@@ -95,20 +95,15 @@ struct Topic {
 
   std::string_view name;
   std::string_view requirement;
-  std::string_view section;  // of the store's README
+  std::string_view section;  // a heading on `page`
   std::vector<Case> cases;
+  std::string_view page = "examples/02-store/README.md";
+  std::string_view checker = documented_behavior;
+  std::vector<std::string_view> settings = {};  // as in sim::Script
+  bool has_operator = true;                     // as in ScriptedCluster
 };
 
-Topic new_cluster_topic();   // scenarios_operators.cpp
-Topic rollback_topic();      // scenarios_operators.cpp
-Topic failover_topic();      // scenarios_failover.cpp
-Topic disk_health_topic();   // scenarios_failover.cpp
-Topic requests_topic();      // scenarios_requests.cpp
-Topic anti_entropy_topic();  // scenarios_storage.cpp
-Topic snapshots_topic();     // scenarios_storage.cpp
-Topic client_topic();        // scenarios_client.cpp
-
 /// One for each topic.
-std::vector<sim::Script> shipped_scripts();
+std::vector<sim::Script> scripts_of(const std::vector<Topic>& topics);
 
 }  // namespace store

@@ -2,7 +2,7 @@
 #include <expected>
 
 #include "client.hpp"
-#include "scenario.hpp"
+#include "topics.hpp"
 
 namespace store {
 

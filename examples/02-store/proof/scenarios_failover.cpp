@@ -1,5 +1,5 @@
 // Which node leads and how soon, after crashes, partitions and disk faults.
-#include "scenario.hpp"
+#include "topics.hpp"
 
 namespace store {
 

@@ -1,5 +1,5 @@
 // The README's procedures: replacing a disk, resizing, and restoring backups.
-#include "scenario.hpp"
+#include "topics.hpp"
 
 namespace store {
 
@@ -140,6 +140,21 @@ void interrupt_a_bootstrap(Scenario& s) {
   s.ask(3, put_photo("peak.jpg", Level::all), "written");
 }
 
+/// Nodes 2 to 4 lose the votes for the second leader. Node 1 missed that election, and has only an
+/// entry from it.
+void lose_all_votes(Scenario& s) {
+  s.launch();
+  s.crash(1);
+  s.crash(5);
+  s.wait();
+  s.boot(1);
+  s.ask(4, put_photo("lake.jpg"), "written");
+  s.crash_all();
+  for (const Scenario::Id node : {2U, 3U, 4U}) s.erase_disk(node);
+  s.restart_all(true);
+  s.ask(1, put_photo("peak.jpg"), "written");
+}
+
 /// Node 4 brings the old cluster back, in which the vote of node 1's new disk does not count.
 void omit_the_flag_once(Scenario& s) {
   const auto allow_votes_from = [&s](Scenario::Id voter) {
@@ -194,6 +209,10 @@ void meet_the_witness_late(Scenario& s) {
   });
   s.ask(3, put_photo("lake.jpg"), "written");
   s.wait();
+  const auto witnessed = [&s] {
+    return s.heartbeat_of(2).positions.value_or(Positions(3)).back().acknowledged;
+  };
+  const std::uint64_t before = witnessed();
   s.crash_all();
   s.restore(3);
   s.heal();
@@ -202,6 +221,7 @@ void meet_the_witness_late(Scenario& s) {
   s.stall_disk(3);
   s.wait(Scenario::heartbeat);
   s.boot(2);
+  s.expect("the position of node 3's disk that node 2 has recovered", witnessed(), before);
   s.ask(3, Get{"alps"}, "too_few_nodes");
   s.mark();
   s.resume_disk(3);
@@ -236,6 +256,7 @@ Topic new_cluster_topic() {
            {"the cluster shrinks and grows", 3, resize},
            {"--peers is shortened without --new-cluster", 3, shorten_peers_by_mistake},
            {"a node restarts before it has joined", 3, interrupt_a_bootstrap},
+           {"only an entry remains of the last epoch", 5, lose_all_votes},
            {"a node restarts without --new-cluster too early", 5, omit_the_flag_once}}};
 }
 

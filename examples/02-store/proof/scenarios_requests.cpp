@@ -1,5 +1,5 @@
 // What a request gets at each level, at each limit, and when messages are lost.
-#include "scenario.hpp"
+#include "topics.hpp"
 
 namespace store {
 

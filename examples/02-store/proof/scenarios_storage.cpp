@@ -1,7 +1,7 @@
 // How replicas catch up and how logs stay short: promptly, in bounded chunks, and without waste.
 #include <algorithm>
 
-#include "scenario.hpp"
+#include "topics.hpp"
 
 namespace store {
 
@@ -41,11 +41,9 @@ std::map<std::string, Version> versions_on(const Scenario& s, Scenario::Id node)
 
 void expect_caught_up(Scenario& s) {
   std::map<std::string, Version> own = versions_on(s, 1);
-  std::uint64_t stale = 0;
   for (const auto& [key, version] : versions_on(s, 3)) {
-    if (own[key] < version) ++stale;
+    s.expect("the version of " + key + " on node 1's disk", to_text(own[key]), to_text(version));
   }
-  s.expect("the number of keys that node 1 lacks", stale, 0);
 }
 
 void expect_repairs(Scenario& s, std::uint64_t expected) {

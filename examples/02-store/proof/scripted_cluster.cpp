@@ -265,14 +265,11 @@ void ScriptedCluster::erase_disk(Id node) {
   hosts_[node].disk = {};
 }
 
-void ScriptedCluster::converge() {
-  wait();
-  wait();
+void ScriptedCluster::converge(const std::vector<core::NodeId>& nodes) {
+  promises_.on_heal(nodes);
+  const core::Instant deadline = now_.mono + std::chrono::seconds(10);
+  while (promises_.unserved() && now_.mono < deadline) wait(std::chrono::milliseconds(500));
   if (is_exhausted()) return;
-  std::vector<core::NodeId> all;
-  all.reserve(hosts_.size());
-  for (const auto& [node, host] : hosts_) all.push_back({node});
-  promises_.on_heal(all);
   promises_.on_overdue();
   keep_first_account();
 }

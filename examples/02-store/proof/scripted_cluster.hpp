@@ -87,8 +87,8 @@ class ScriptedCluster {
   /// See Rules::forget_history().
   void forget_history() { promises_.forget_history(); }
 
-  /// Waits, and then checks that all replicas are equal.
-  void converge();
+  /// Waits up to ten seconds for these replicas to become equal, and checks that they have.
+  void converge(const std::vector<core::NodeId>& nodes);
 
   sim::ScriptedRun result() const;
 

@@ -131,14 +131,24 @@ void read_your_writes(ScriptedCluster& cluster) {
   cluster.request(1, Get{"alps", Level::one, cluster.newest_seen()});
 }
 
+/// The second time, two peers look alive but never reply, and must not starve anti-entropy.
 void missed_delete(ScriptedCluster& cluster) {
-  cluster.request(3, put("lake.jpg"));
-  cluster.crash(3);
+  cluster.request(5, put("lake.jpg"));
+  cluster.crash(5);
   cluster.wait();
-  cluster.request(2, Delete{"alps"});
-  cluster.start(3);
-  cluster.converge();
-  cluster.request(3, Get{"alps"});
+  cluster.request(4, Delete{"alps"});
+  cluster.start(5);
+  cluster.converge({{1}, {2}, {3}, {4}, {5}});
+  cluster.request(5, Get{"alps"});
+
+  cluster.wait();
+  cluster.crash(1);
+  cluster.request(5, put("peak.jpg"));
+  cluster.use_network("nodes 2 and 3 could send but no longer receive", [](const Packet& packet) {
+    return packet.to == 2 || packet.to == 3 ? 0 : 1;
+  });
+  cluster.start(1);
+  cluster.converge({{1}, {4}, {5}});
 }
 
 void empty_and_deleted(ScriptedCluster& cluster) {
@@ -179,7 +189,7 @@ sim::Program with_scripts(const sim::Program& random, const std::vector<sim::Scr
       script("duplicate-votes", 5, duplicate_votes, writes_only),
       script("slow-repair", 3, slow_repair),
       script("read-your-writes", 3, read_your_writes),
-      script("missed-delete", 3, missed_delete),
+      script("missed-delete", 5, missed_delete),
       script("empty-and-deleted", 1, empty_and_deleted, {"nodes=1"}),
   };
   scripts.insert(scripts.end(), more.begin(), more.end());

@@ -1,15 +1,16 @@
 // The simulator of the store: store_sim sim|replay|hashes. See lib/sim/README.md.
 #include <chrono>
+#include <vector>
 
 #include "client_wire.hpp"
 #include "narrator.hpp"
 #include "promises.hpp"
 #include "rebootstrap.hpp"
-#include "scenario.hpp"
 #include "scripts.hpp"
 #include "sim/main.hpp"
 #include "store.hpp"
 #include "system/narrate.hpp"
+#include "topics.hpp"
 #include "work.hpp"
 
 namespace store {
@@ -47,6 +48,11 @@ struct System : Workload {
     return cluster;
   }
 };
+
+std::vector<sim::Script> shipped_scripts() {
+  return scripts_of({new_cluster_topic(), rollback_topic(), failover_topic(), disk_health_topic(),
+                     requests_topic(), anti_entropy_topic(), snapshots_topic(), client_topic()});
+}
 
 }  // namespace
 }  // namespace store

@@ -2,12 +2,12 @@
 #include "harness.hpp"
 
 #include <optional>
-#include <set>
 #include <span>
 #include <utility>
 #include <vector>
 
 #include "client_wire.hpp"
+#include "exercise_topics.hpp"
 #include "narrator.hpp"
 #include "promises.hpp"
 #include "scripts.hpp"
@@ -29,22 +29,21 @@ class Judge final : public Checker<AnyStore> {
   using Base::Base;
 
   void on_submit(core::Instant at, sim::ClientId client, const Asked& asked) override {
-    if (asked.number >= first_fresh_number) fresh_.insert({client, asked.number});
+    fresh_.on_submit(client, asked);
     Base::on_submit(at, client, asked);
   }
   void on_outcome(core::Instant at, sim::ClientId client, const Learned& learned) override {
-    if (is_served(learned.result)) fresh_.erase({client, learned.number});
+    fresh_.on_outcome(client, learned);
     Base::on_outcome(at, client, learned);
   }
   /// Only who promises equal copies is given the time to make them equal.
   std::optional<std::string> unserved() const override {
-    if (fresh_.empty()) return Base::unserved();
-    return unserved_client(fresh_.begin()->first);
+    if (auto work = fresh_.unserved()) return work;
+    return Base::unserved();
   }
   void on_overdue(core::Instant at) override {
-    if (!fresh_.empty()) {
-      const std::string what = unserved_client(fresh_.begin()->first);
-      unserved_ = {{std::string(served.name), violation_of(Rule::write_availability, what)}};
+    if (const auto what = fresh_.unserved()) {
+      unserved_ = {{std::string(served.name), violation_of(Rule::write_availability, *what)}};
     }
     Base::on_overdue(at);
   }
@@ -57,9 +56,9 @@ class Judge final : public Checker<AnyStore> {
   }
 
  private:
-  std::set<std::pair<sim::ClientId, std::uint64_t>> fresh_;  // work that is not served yet
-  std::vector<sim::Finding> unserved_;                       // one at most
-  mutable std::vector<sim::Finding> noted_;                  // all, for noted()
+  FreshWork fresh_;
+  std::vector<sim::Finding> unserved_;       // one at most
+  mutable std::vector<sim::Finding> noted_;  // all, for noted()
 };
 
 struct System : Workload {
@@ -75,7 +74,7 @@ sim::Program judge(std::uint32_t judged, std::string flags) {
                           all_promises.begin() + static_cast<int>(judged - 1));
   program.flags = std::move(flags);
   program.narrate = sys::narrate<System, Narrator>;
-  return with_scripts(program);
+  return store::with_scripts(program, scripts_of(exercise_topics(served.name)));
 }
 
 }  // namespace

@@ -319,7 +319,7 @@ class KeyValueStore {
   write({ type, key, value = "", expected }: Operation): object {
     const old = this.#values.get(key) ?? { bytes: "", version: 0 };
     if (Number(expected ?? old.version) !== old.version) return { type: "conflict", version: String(old.version) };
-    const keySize = new TextEncoder().encode(key).length;
+    const keySize = Buffer.byteLength(key);
     const sizeOfOthers = this.#size - (old.version ? keySize + old.bytes.length : 0);
     if (type === "delete") {
       if (this.#values.delete(key)) this.#version += 1;
@@ -337,9 +337,11 @@ class KeyValueStore {
   }
 }
 
+const IN_BROWSER = process.versions === undefined; // the book's editor, where nothing may block
+
 /** Answers the host's lines on standard input. In a terminal, prints how to start a host instead. */
 export function serve(NodeClass: new (config: Config, seed: bigint) => Server): void {
-  if (process.stdin.isTTY || process.argv.length > 2) {
+  if (process.argv.length > 2 || (!IN_BROWSER && process.getBuiltinModule("node:tty").isatty(0))) {
     const core = `'node ${process.getBuiltinModule("node:path").relative(".", process.argv[1])}'`;
     console.log("This is the core of a Raft node. Run five of them, or check it in the simulator:");
     console.log(`  ./lab up consensus --core ${core}\n  ./lab sim consensus --core ${core} --seeds 0..19`);
@@ -349,11 +351,32 @@ export function serve(NodeClass: new (config: Config, seed: bigint) => Server): 
   if (process.env.NODE_COMPILE_CACHE) process.getBuiltinModule("node:module").flushCompileCache();
   console.log = console.error; // console.log() in a handler must not corrupt the protocol
   let node: Server | undefined;
-  const lines = process.getBuiltinModule("node:readline").createInterface({ input: process.stdin });
-  lines.on("line", (text) => {
+  answerLines((text) => {
     const line: Line = JSON.parse(text);
     // The first line, and the first after each crash.
     if (line.config) node = new NodeClass(line.config, BigInt(line.seed ?? 0));
-    process.stdout.write(`${JSON.stringify(node?.step(line))}\n`);
+    return `${JSON.stringify(node?.step(line))}\n`;
   });
+}
+
+/** Uses blocking reads and writes, because Node's streams cost more per line than Raft itself. */
+function answerLines(answer: (line: string) => string): void {
+  if (IN_BROWSER) {
+    const lines = process.getBuiltinModule("node:readline").createInterface({ input: process.stdin });
+    lines.on("line", (line) => process.stdout.write(answer(line)));
+    return;
+  }
+  const { readSync, writeFileSync } = process.getBuiltinModule("node:fs");
+  let buffer = Buffer.alloc(1 << 16);
+  let filled = 0;
+  for (;;) {
+    if (filled === buffer.length) buffer = Buffer.concat([buffer], 2 * filled);
+    const count = readSync(0, buffer, filled, buffer.length - filled, null);
+    filled += count;
+    if (filled === 0) return;
+    if (count > 0 && buffer[filled - 1] !== 0x0a) continue; // the rest of the line is still to come
+    const lines = buffer.toString("utf8", 0, filled).trimEnd().split("\n");
+    for (const line of lines) writeFileSync(1, answer(line), "utf8");
+    filled = 0;
+  }
 }

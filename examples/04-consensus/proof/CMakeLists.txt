@@ -1,9 +1,10 @@
-lab_library(raft_narrator SOURCES narrator.cpp rule.cpp LINKS raft_core sim)
+lab_library(raft_narrator SOURCES narrator.cpp request_labels.cpp rule.cpp LINKS raft_core sim)
 lab_library(raft_rules
   SOURCES rules.cpp rules_commit.cpp rules_log.cpp clients.cpp kv_history.cpp raft_sim.cpp
   LINKS raft_narrator check)
 lab_library(raft_full_checker
-  SOURCES full_checker.cpp invariants.cpp invariants_log.cpp invariants_members.cpp invariants_requests.cpp
+  SOURCES applied_state.cpp full_checker.cpp invariants.cpp invariants_extensions.cpp invariants_log.cpp
+          invariants_members.cpp invariants_requests.cpp
   LINKS raft_rules)
 
 lab_program(raft_sim SOURCES raft_sim_main.cpp LINKS raft_full_checker)
@@ -26,12 +27,13 @@ lab_test(raft_test SOURCES raft_test.cpp raft_snapshot_test.cpp raft_members_tes
 lab_test(raft_founding_test SOURCES founding_test.cpp LINKS raft_core)
 lab_test(raft_sound_test SOURCES sound_test.cpp LINKS raft_core rapidcheck rapidcheck_gtest)
 lab_test(raft_messages_test SOURCES messages_test.cpp LINKS raft_core wire_json)
-lab_test(kv_history_test SOURCES kv_history_test.cpp kv_history.cpp LINKS raft_core check)
+lab_test(kv_history_test SOURCES kv_history_test.cpp kv_history.cpp request_labels.cpp LINKS raft_core check)
 lab_test(raft_rules_test SLOW SOURCES rules_test.cpp ../stages/3-disk/node.cpp LINKS raft_any_sim)
 if(TARGET raft_rules_test)
   target_include_directories(raft_rules_test BEFORE PRIVATE ../stages/3-disk)
   target_compile_definitions(raft_rules_test PRIVATE LAB_ROOT="${PROJECT_SOURCE_DIR}")
 endif()
+lab_test(raft_checker_test SLOW SOURCES explanations_test.cpp invariants_test.cpp LINKS raft_full_checker)
 lab_test(locks_test SOURCES locks_test.cpp LINKS raft_locks_core)
 lab_test(raft_scenario_test SOURCES scenario_test.cpp LINKS raft_story)
 lab_test(raft_http_test

@@ -1,6 +1,8 @@
 #include "clients.hpp"
 
 #include "raft_sim.hpp"
+#include "request_labels.hpp"
+#include "rule.hpp"
 
 namespace raft {
 
@@ -10,6 +12,11 @@ void Clients::on_submit(sim::ClientId client, const Ask& ask) {
 
 void Clients::on_call(core::Instant at, sim::ClientId client,
                       const core::Call<ClientProtocol>& call) {
+  if (!fresh_.empty()) {
+    Attempts& attempts = attempts_[client];
+    if (attempts.latest.node != core::NodeId{}) attempts.delivered = attempts.latest;
+    attempts.latest = {call.request, call.command, {}, {}};
+  }
   if (const auto* request = std::get_if<ClientRequest>(&call.command)) {
     calls_[{client, call.request}] = add_write(at, *request);
   } else if (const auto* query = std::get_if<ClientQuery>(&call.command)) {
@@ -27,8 +34,24 @@ std::size_t Clients::add_write(core::Instant at, const ClientRequest& request) {
   return known->second;
 }
 
+void Clients::on_input(core::NodeId node, const core::Input<Protocol>& input) {
+  const auto* request = std::get_if<core::Request<Protocol>>(&input);
+  if (request == nullptr) return;
+  for (auto& [client, attempts] : attempts_) {
+    Attempt& attempt = attempts.latest;
+    if (attempt.node != core::NodeId{} || attempt.request != request->request) continue;
+    if (attempt.command != request->command) continue;
+    attempt.node = node;
+    return;
+  }
+}
+
 void Clients::on_answer(core::Instant at, sim::ClientId client,
                         const core::Answer<ClientProtocol>& answer) {
+  if (const auto found = attempts_.find(client); found != attempts_.end() && answer.result) {
+    Attempt& attempt = found->second.latest;
+    if (attempt.request == answer.request) attempt.result = *answer.result;
+  }
   const auto call = calls_.extract({client, answer.request});
   if (call.empty()) return;
   const bool is_rejected = answer.result ? std::holds_alternative<Refused>(*answer.result)
@@ -53,8 +76,17 @@ void Clients::on_crash(sim::ClientId client) {
 
 std::optional<std::string> Clients::unserved() const {
   if (fresh_.empty()) return {};
-  return "client " + std::to_string(fresh_.begin()->first.value) +
-         " is still retrying a request that never completes";
+  const sim::ClientId client = fresh_.begin()->first;
+  const std::string stuck = "client " + std::to_string(client.value) + " is still retrying: ";
+  const auto found = attempts_.find(client);
+  if (found == attempts_.end()) return stuck + "it has sent no request";
+  const auto& [latest, delivered] = found->second;
+  const Attempt& attempt = latest.result || !delivered ? latest : *delivered;
+  const std::string request = command_label(attempt.command);
+  if (attempt.node == core::NodeId{}) return stuck + request + " has reached no node";
+  if (!attempt.result) return stuck + label(attempt.node) + " did not respond to " + request;
+  return stuck + label(attempt.node) + " last answered " + request + " with " +
+         result_label(*attempt.result);
 }
 
 void Clients::add_to(core::Digest& digest) const {

@@ -19,6 +19,8 @@ class Clients {
  public:
   void on_submit(sim::ClientId client, const Ask& ask);
   void on_call(core::Instant at, sim::ClientId client, const core::Call<ClientProtocol>& call);
+  /// Learns which node a call reached.
+  void on_input(core::NodeId node, const core::Input<Protocol>& input);
   void on_answer(core::Instant at, sim::ClientId client,
                  const core::Answer<ClientProtocol>& answer);
   void on_outcome(sim::ClientId client, const Learned& learned);
@@ -30,6 +32,19 @@ class Clients {
   void add_to(core::Digest& digest) const;
 
  private:
+  struct Attempt {
+    core::RequestId request;
+    Command command;
+    core::NodeId node;  // 0: it has reached none
+    std::optional<Result> result;
+  };
+
+  /// Of a client in the liveness phase, only to explain why it is stuck.
+  struct Attempts {
+    Attempt latest;
+    std::optional<Attempt> delivered;  // the last earlier one that reached a node
+  };
+
   std::size_t add_write(core::Instant at, const ClientRequest& request);
 
   kv::History history_;
@@ -37,6 +52,7 @@ class Clients {
   std::map<Once, std::size_t> numbered_;                                    // likewise
   std::set<std::size_t> uncertain_;  // operations with an attempt whose outcome is unknown
   std::set<std::pair<sim::ClientId, std::uint64_t>> fresh_;
+  std::map<sim::ClientId, Attempts> attempts_;
 };
 
 }  // namespace raft

@@ -29,6 +29,7 @@ void FullChecker::on_step(core::Instant, core::NodeId node, const core::Now& now
   const std::optional<Raft>& raft = cores[node.value - 1];
   if (!raft || is_leader_restored_) return;
   rules_.on_input(node, input);
+  clients_.on_input(node, input);
   invariants_.check({now.mono, *raft, input, ready, rules_});
 }
 
@@ -45,7 +46,10 @@ void FullChecker::on_ready(core::Instant, core::NodeId node, const Ready& ready,
 
 std::optional<sim::Finding> FullChecker::at_end(core::Instant, Cores) {
   if (is_leader_restored_) return found();
-  if (const auto wrong = clients_.history().what_is_wrong()) broken("linearizable", *wrong);
+  if (const auto wrong = clients_.history().what_is_wrong()) {
+    const sim::Finding finding = finding_of(Rule::linearizability, *wrong);
+    broken(finding.checker, finding.what);
+  }
   return found();
 }
 

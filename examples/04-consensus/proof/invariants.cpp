@@ -44,12 +44,23 @@ void Invariants::check(const Step& step) {
   track_request(step, before);
   if (config_.lease_reads) check_lease(step, before);
   check_responses(step, before);
+  check_forwarding(step, before);
+  check_waiting(step, before);
+  check_pre_votes(step, before);
+  check_transfer(step, before);
+  check_compaction(step, before);
+  check_log_growth(step, before);
   track_log_end(step, before);
   remember(step, before);
 }
 
 void Invariants::remember(const Step& step, Before& before) {
   const Raft& raft = step.raft;
+  const auto* append = step.received<AppendEntries>();
+  if (std::holds_alternative<core::Start<Protocol>>(step.input) ||
+      (append != nullptr && append->term >= before.term)) {
+    before.lease.votes_from = step.now + raft.election_timeout();
+  }
   before.term = raft.current_term();
   before.voted_for = raft.voted_for();
   before.role = raft.role();
@@ -185,7 +196,9 @@ std::optional<std::string> Invariants::lagging() const {
     if (before.commit_index >= committed_at_heal_ || std::ranges::count(healed_, node) == 0)
       continue;
     if (!is_member(configurations_.rbegin()->second, node)) continue;
-    return label(node) + " has not caught up to " + index_label(committed_at_heal_);
+    return label(node) + " has not caught up to " + index_label(committed_at_heal_) +
+           ": it has committed " + index_label(before.commit_index) + ", and its log ends at " +
+           label(before.last_entry);
   }
   return {};
 }
@@ -211,8 +224,7 @@ void Invariants::add_to(core::Digest& digest) const {
   for (const auto& [term, node] : leaders_) digest.add(term).add(node);
   for (const auto& [at, entry] : entries_) digest.add(at.term).add(at.index).add(entry.first);
   for (const Committed& entry : committed_) digest.add(entry.term).add(entry.committed_in);
-  for (const auto& [index, state] : states_)
-    digest.add(index).add(state.sessions).add(state.machine);
+  for (const auto& [index, state] : states_) digest.add(index).add(state.digest);
 }
 
 }  // namespace raft

@@ -14,6 +14,7 @@
 #include <utility>
 #include <vector>
 
+#include "applied_state.hpp"
 #include "raft.hpp"
 #include "rules.hpp"
 #include "sim/judge.hpp"
@@ -59,11 +60,12 @@ class Invariants : public sim::Judge {
 
   struct Request {
     Command command;
-    core::Instant arrived;
+    core::Instant arrived;  // for a membership change, or when its last phase began
     bool at_leader = false;
     Index committed = 0;      // on any node, when it arrived
     std::uint64_t round = 0;  // the last that this node had sent by then
     Position entry;           // that was appended for it; index 0: none
+    std::optional<ForwardId> forwarded_as;
   };
 
   /// The evidence for lease reads, by the node's own clock.
@@ -72,6 +74,16 @@ class Invariants : public sim::Judge {
     core::Instant until;                            // no other node can be elected before this
     Term released;                                  // in which it last sent TimeoutNow
     core::Instant votes_from;                       // its leader's lease may last until then
+  };
+
+  /// The last write on the bulk lane.
+  struct Bulk {
+    core::WriteSeq seq;
+    bool is_commit = false;
+    Index snapshot = 0;       // the last entry that it covers; 0: the snapshot comes from a leader
+    std::uint64_t bytes = 0;  // of that snapshot, overestimated
+    bool is_idle = true;      // no snapshot is incomplete
+    std::uint64_t applied_bytes = 0;  // of the entries applied since it became idle
   };
 
   /// A node after its previous step.
@@ -92,6 +104,8 @@ class Invariants : public sim::Judge {
     std::uint64_t round = 0;
     std::map<core::NodeId, std::uint64_t> confirmed_rounds;
     Lease lease;
+    std::set<core::NodeId> pre_voters;  // for the next term
+    Bulk bulk;
     std::size_t checked_messages = 0;  // in this turn
     std::size_t checked_replies = 0;
   };
@@ -101,10 +115,9 @@ class Invariants : public sim::Judge {
     Term committed_in;
   };
 
-  /// Digests.
   struct State {
-    std::uint64_t sessions = 0;
-    std::uint64_t machine = 0;
+    std::uint64_t digest = 0;
+    AppliedState contents;
   };
 
   // invariants.cpp
@@ -115,12 +128,20 @@ class Invariants : public sim::Judge {
   void check_new_leader(const Step& step, const Before& before);
   void check_progress(const Step& step, const Before& before);
 
+  // invariants_extensions.cpp
+  void check_pre_votes(const Step& step, Before& before);
+  void check_message(const Step& step, const Before& before, const core::Send<Protocol>& sent);
+  void check_transfer(const Step& step, const Before& before);
+  void check_compaction(const Step& step, Before& before);
+  void check_log_growth(const Step& step, Before& before);
+
   // invariants_log.cpp
   static void track_log_end(const Step& step, Before& before);
   void check_restart(const Step& step, const Before& before);
   void check_new_entries(const Step& step, const Before& before);
   void check_first_commit(const Step& step, const Before& before);
   void check_commit(const Step& step, const Before& before);
+  void check_sequence(const Step& step, Index index);
   void check_state(const Step& step);
 
   // invariants_members.cpp
@@ -132,6 +153,8 @@ class Invariants : public sim::Judge {
   void track_request(const Step& step, Before& before) const;
   void check_lease(const Step& step, Before& before);
   void check_responses(const Step& step, Before& before);
+  void check_forwarding(const Step& step, Before& before);
+  void check_waiting(const Step& step, Before& before);
   void check_response(const Step& step, Before& before, const RequestKey& key,
                       const Result& result);
   void check_read(const Step& step, const Before& before, const Request& request);

@@ -4,6 +4,7 @@
 #include <ranges>
 
 #include "invariants.hpp"
+#include "request_labels.hpp"
 #include "sim/sentences.hpp"
 
 namespace raft {
@@ -107,6 +108,7 @@ void Invariants::check_commit(const Step& step, const Before& before) {
   if (found()) return;
   for (Index index = before.commit_index + 1; index <= last; ++index) {
     const Term term = committed_[index - 1].term;
+    if (index > log.base_index()) check_sequence(step, index);
     if (log.has(index, term)) continue;
     report(Rule::state_machine_safety, step,
            "committed " + label(Position{log.term_at(index), index}) +
@@ -115,27 +117,48 @@ void Invariants::check_commit(const Step& step, const Before& before) {
   check_state(step);
 }
 
+/// A session that does not record a write would apply its retry again.
+void Invariants::check_sequence(const Step& step, Index index) {
+  const auto* change = std::get_if<Change>(&step.raft.log().at(index).payload);
+  if (change == nullptr || !change->once || change->once->session.value > index) return;
+  const auto& sessions = step.raft.sessions().all();
+  const auto session = sessions.find(change->once->session);
+  if (session == sessions.end() || session->second.sequence >= change->once->sequence) return;
+  report(Rule::exactly_once, step,
+         "applied " + command_label(ClientRequest{change->operation, change->once}) + " at " +
+             index_label(index) + ", but then had " + std::to_string(session->second.sequence) +
+             " as that session's last sequence number");
+}
+
 void Invariants::check_state(const Step& step) {
   const Raft& raft = step.raft;
-  core::Digest sessions;
+  core::Digest digest;
   for (const auto& [session, state] : raft.sessions().all()) {
-    sessions.add(session).add(state.sequence).add(state.used_at);
+    digest.add(session).add(state.sequence).add(state.used_at);
     const auto first = results_.try_emplace({session, state.sequence}, state.answer).first;
     if (first->second == state.answer) continue;
     report(Rule::exactly_once, step,
            "has a second result for write " + std::to_string(state.sequence) + " of session " +
                std::to_string(session.value) + " after applying " + index_label(state.used_at));
   }
-  core::Digest machine;
-  raft.machine().add_to(machine);
-  const State own{sessions.value(), machine.value()};
-  const State& first = states_.try_emplace(raft.last_applied(), own).first->second;
-  if (own.sessions == first.sessions && own.machine == first.machine) return;
+  raft.machine().add_to(digest);
+  const auto first = states_.find(raft.last_applied());
+  if (first != states_.end() && first->second.digest == digest.value()) return;
+  AppliedState own{raft.self(), raft.machine(), raft.sessions().all()};
+  if (first == states_.end()) {
+    states_.emplace(raft.last_applied(), State{digest.value(), std::move(own)});
+    return;
+  }
+  std::set<std::string> keys;
+  for (const auto& [position, entry] : entries_) {
+    const auto* change = std::get_if<Change>(&entry.second);
+    if (change != nullptr) keys.insert(kv::key_of(change->operation));
+  }
   const bool is_loaded = raft.last_applied() == raft.log().base_index();
   report(Rule::same_state, step,
          (is_loaded ? "loaded a snapshot of " : "applied ") + index_label(raft.last_applied()) +
-             (own.machine == first.machine ? ", but its sessions" : ", but its keys and values") +
-             " differ from those of the first node that applied it");
+             ", but " + first_difference(own, first->second.contents, keys) +
+             " when that node first applied this index");
 }
 
 }  // namespace raft

@@ -3,6 +3,7 @@
 #include <chrono>
 
 #include "invariants.hpp"
+#include "request_labels.hpp"
 #include "sim/sentences.hpp"
 
 namespace raft {
@@ -20,6 +21,11 @@ std::set<core::NodeId> confirmers(core::NodeId leader,
   return nodes;
 }
 
+bool has_settled_members(const Raft& leader) {
+  return leader.newcomers().empty() && leader.members_index() <= leader.commit_index() &&
+         leader.log().term_at(leader.commit_index()) == leader.current_term();
+}
+
 }  // namespace
 
 void Invariants::track_request(const Step& step, Before& before) const {
@@ -27,7 +33,7 @@ void Invariants::track_request(const Step& step, Before& before) const {
     const Position entry = step.last_entry() == before.last_entry ? Position{} : step.last_entry();
     const bool at_leader = before.role == Role::leader;
     before.requests.insert(
-        {key, {command, step.now, at_leader, committed_.size(), before.round, entry}});
+        {key, {command, step.now, at_leader, committed_.size(), before.round, entry, {}}});
   };
   const auto confirm = [&](const auto* reply) {
     if (reply == nullptr || reply->term != step.raft.current_term()) return;
@@ -55,13 +61,12 @@ void Invariants::check_lease(const Step& step, Before& before) {
   const bool has_voted = request != nullptr && raft.voted_for() == step.sender() &&
                          (raft.current_term() != before.term || before.voted_for != step.sender());
   if (has_voted && !request->transfer && step.now < lease.votes_from) {
+    const core::Duration since = step.now + raft.election_timeout() - lease.votes_from;
     report(Rule::read_index, step,
-           "voted for " + label(step.sender()) + " while a leader's lease could still be valid");
-  }
-  const auto* append = step.received<AppendEntries>();
-  if (std::holds_alternative<core::Start<Protocol>>(step.input) ||
-      (append != nullptr && append->term >= before.term)) {
-    lease.votes_from = step.now + raft.election_timeout();
+           "voted for " + label(step.sender()) + " only " +
+               std::to_string(since / std::chrono::milliseconds(1)) +
+               " ms after it started or last received a heartbeat, while a leader's lease could "
+               "still be valid");
   }
 
   std::erase_if(lease.rounds, [&](const auto& round) {
@@ -85,6 +90,7 @@ void Invariants::check_responses(const Step& step, Before& before) {
   }
   while (before.checked_messages < step.ready.messages.size()) {
     const auto& sent = step.ready.messages[before.checked_messages++];
+    check_message(step, before, sent);
     if (const auto* append = std::get_if<AppendEntries>(&sent.message)) {
       if (config_.lease_reads && append->round > before.round) {
         before.lease.rounds.emplace(append->round, step.now);
@@ -99,13 +105,46 @@ void Invariants::check_responses(const Step& step, Before& before) {
                      reply->result);
     }
   }
-  const std::chrono::milliseconds timeout(config_.request_timeout_ms);
-  for (const auto& [key, request] : before.requests) {
+}
+
+/// Clients retry at other nodes, so they would hide a follower that drops what it should relay.
+void Invariants::check_forwarding(const Step& step, Before& before) {
+  if (const auto* response = step.received<Forwarded>()) {
+    for (const auto& [key, request] : before.requests) {
+      if (request.forwarded_as != response->id) continue;
+      report(Rule::forwarding, step,
+             "did not relay the leader's response to " + command_label(request.command));
+    }
+  }
+  const auto* input = std::get_if<core::Request<Protocol>>(&step.input);
+  if (input == nullptr || before.role == Role::leader) return;
+  const auto open = before.requests.find({{}, input->session.value, input->request.value});
+  if (open == before.requests.end()) return;
+  for (const auto& sent : step.ready.messages) {
+    const auto* forward = std::get_if<Forward>(&sent.message);
+    if (forward == nullptr || forward->command != input->command) continue;
+    open->second.forwarded_as = forward->id;
+  }
+  if (open->second.forwarded_as) return;
+  report(Rule::forwarding, step, "neither answered nor forwarded " + command_label(input->command));
+}
+
+void Invariants::check_waiting(const Step& step, Before& before) {
+  const Raft& raft = step.raft;
+  const core::Duration timeout = std::chrono::milliseconds(config_.request_timeout_ms);
+  for (auto& [key, request] : before.requests) {
     if (std::get<core::NodeId>(key) != core::NodeId{}) break;  // a duplicate gets no response
-    const bool is_administrative = std::holds_alternative<ChangeMembers>(request.command) ||
-                                   std::holds_alternative<TransferLeadership>(request.command);
-    if (is_administrative || step.raft.next_timeout() <= request.arrived + timeout) continue;
-    report(Rule::request_timeout, step, "lets a client wait past the request timeout");
+    const bool is_change = std::holds_alternative<ChangeMembers>(request.command);
+    if (is_change && raft.members_index() != before.members_index) request.arrived = step.now;
+    bool is_overdue = raft.next_timeout() > request.arrived + timeout;
+    if (is_change || std::holds_alternative<TransferLeadership>(request.command)) {
+      // These have no timer of their own: they expire with the next heartbeat.
+      is_overdue = std::holds_alternative<core::Timeout>(step.input) &&
+                   step.now > request.arrived + std::max(timeout, raft.election_timeout());
+    }
+    if (!is_overdue) continue;
+    report(Rule::request_timeout, step,
+           "lets a client wait past the timeout of " + command_label(request.command));
   }
 }
 
@@ -119,14 +158,20 @@ void Invariants::check_response(const Step& step, Before& before, const RequestK
   if (const Position entry = request.entry; entry.index > 0) {
     const auto wrong = [&](const char* why) {
       report(Rule::truthful_responses, step,
-             (is_rejected ? "rejected the request at " : "acknowledged the request at ") +
-                 label(entry) + why);
+             "answered " + command_label(request.command) +
+                 (std::get<core::NodeId>(key) == core::NodeId{}
+                      ? ""
+                      : ", forwarded by " + label(std::get<core::NodeId>(key)) + ",") +
+                 " with " + result_label(result) + ". Its entry is at " + label(entry) + why);
     };
     if (entry.index > committed_.size()) return wrong(", which may or may not be committed later");
     const bool is_replaced = committed_[entry.index - 1].term != entry.term;
     if (is_replaced && !is_rejected) wrong(", but another leader's entry was committed there");
     if (!is_replaced && result == Result(Refused{Refusal::not_carried_out}))
       wrong(", which is committed");
+  }
+  if (result == Result(Refused{Refusal::members_change}) && has_settled_members(step.raft)) {
+    report(Rule::safe_change, step, "rejected a membership change although none was in progress");
   }
   if (is_rejected) return;
   if (const auto* query = std::get_if<ClientQuery>(&request.command)) {

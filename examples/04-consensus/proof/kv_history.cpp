@@ -1,9 +1,13 @@
 #include "kv_history.hpp"
 
 #include <algorithm>
+#include <chrono>
 #include <ranges>
 
+#include "check/offence.hpp"
 #include "core/overloaded.hpp"
+#include "core/require.hpp"
+#include "request_labels.hpp"
 
 namespace kv {
 
@@ -18,6 +22,35 @@ check::KeyValue::Action if_expected(std::optional<Version> expected,
                                     const check::Value& to) {
   if (!expected || !from) return check::Write{to};
   return check::CompareAndSet{*from, to};
+}
+
+/// A client goes on after a call whose outcome is unknown, so each call is a process of its own.
+check::History<check::KeyValue> operations_of(const std::vector<History::Deed>& deeds) {
+  check::History<check::KeyValue> operations;
+  for (const History::Deed& deed : deeds) {
+    const check::ProcessId process{operations.size()};
+    operations.push_back({process, deed.key, deed.called, deed.returned, deed.action});
+  }
+  return operations;
+}
+
+std::string time_label(core::Instant at) {
+  const auto ms = at.time_since_epoch() / std::chrono::milliseconds(1);
+  return std::to_string(ms / 1'000) + "." + std::to_string(1'000 + ms % 1'000).substr(1) + "s";
+}
+
+/// A text that `read` contains twice, although only one of `deeds` appended it.
+std::optional<std::string> repeated_append(const check::KeyValue::Action& read,
+                                           const std::vector<History::Deed>& deeds) {
+  const auto* result = std::get_if<check::Read>(&read);
+  if (result == nullptr || !result->found) return {};
+  const std::string value = result->found->text.value_or("");
+  for (const History::Deed& deed : deeds) {
+    const auto* append = std::get_if<check::Append>(&deed.action);
+    if (append == nullptr || value.find(append->text) == value.rfind(append->text)) continue;
+    if (std::ranges::count(deeds, deed.action, &History::Deed::action) == 1) return append->text;
+  }
+  return {};
 }
 
 }  // namespace
@@ -40,12 +73,17 @@ void History::answer(std::size_t call, core::Instant at, const Answer& answer) {
 /// Which value each version had. What is wrong if it had two, of which the first counts.
 std::optional<std::string> History::see_values(Values& values) const {
   std::optional<std::string> wrong;
-  for (const Call& call : calls_) {
+  std::map<std::pair<std::string, Version>, std::size_t> first_seen_by;
+  for (std::size_t i = 0; i < calls_.size(); ++i) {
+    const Call& call = calls_[i];
     const auto see = [&](Version version, const check::Value& value) {
       const bool agrees = values.insert({{call.key, version}, value}).first->second == value;
+      const std::size_t first = first_seen_by.insert({{call.key, version}, i}).first->second;
       if (agrees || wrong) return;
       wrong = "clients saw two different values of " + call.key + " with version " +
-              std::to_string(version);
+              std::to_string(version) + ": " +
+              (version == 0 ? "that version means no value" : describe_call(first)) + ", but " +
+              describe_call(i);
     };
     see(0, {});
     if (!call.answer) continue;
@@ -159,24 +197,64 @@ bool History::narrow(std::vector<Deed>& deeds) const {
   return is_possible;
 }
 
+std::string History::describe_call(std::size_t number) const {
+  const Call& call = calls_[number];
+  const raft::Command command = call.operation ? raft::Command(raft::ClientRequest{*call.operation})
+                                               : raft::Command(raft::ClientQuery{{call.key}});
+  core::require(call.answer && call.returned, "only completed calls are described");
+  return raft::command_label(command) + " [" + time_label(call.called) + " to " +
+         time_label(*call.returned) + "] returned " + raft::answer_label(*call.answer);
+}
+
+/// The two calls that made narrow() fail: the one with the earlier place began after the other
+/// had returned.
+std::string History::describe_misorder() const {
+  const std::vector<Deed> all = deeds();
+  for (const Deed& late : all) {
+    const std::optional<Place> place = place_of(late);
+    for (const Deed& early : all) {
+      if (!place || early.key != late.key || place_of(early) <= place) continue;
+      if (early.returned >= late.called) continue;
+      return "the versions of " + late.key +
+             " contradict the order of the requests: " + describe_call(late.call) +
+             ", but before it began, " + describe_call(early.call);
+    }
+  }
+  core::fail("narrow() fails only for such a pair");
+}
+
+/// The first response that no order explains, and what it contradicts. `deeds` are of one key.
+std::string History::describe_offence(const std::vector<Deed>& deeds) const {
+  constexpr std::uint64_t max_configurations = 10'000;  // shrinking repeats this many times
+  constexpr std::size_t max_shown = 2;
+  check::Offence offence = check::find_offence(operations_of(deeds), {max_configurations, {}});
+  const Deed& last = deeds[static_cast<std::size_t>(offence.back())];
+  offence.pop_back();
+  std::string sentence = "no order of the operations explains why " + describe_call(last.call);
+  if (const auto text = repeated_append(last.action, deeds)) {
+    return sentence + ": it contains " + raft::value_label(*text) +
+           " twice, but that was appended once";
+  }
+  if (offence.empty()) return sentence + ": no accepted write leads to that result";
+  const std::size_t first = offence.size() - std::min(offence.size(), max_shown);
+  for (std::size_t i = first; i < offence.size(); ++i) {
+    sentence += i == first ? ", given that " : " and ";
+    sentence += describe_call(deeds[static_cast<std::size_t>(offence[i])].call);
+  }
+  return first == 0 ? sentence : sentence + " (and " + std::to_string(first) + " more)";
+}
+
 std::optional<std::string> History::what_is_wrong() const {
   if (auto wrong = two_values()) return wrong;
   std::vector<Deed> all = deeds();
-  if (!narrow(all))
-    return "the versions that clients saw contradict the real-time order of their requests";
-  check::History<check::KeyValue> happened;
-  for (Deed& deed : all) {
-    // A client goes on after a call of which nobody knows: so each call is a process of its own.
-    const check::ProcessId process{happened.size()};
-    happened.push_back(
-        {process, std::move(deed.key), deed.called, deed.returned, std::move(deed.action)});
-  }
-  const check::Result result = check::check_linearizable<check::KeyValue>(happened);
+  if (!narrow(all)) return describe_misorder();
+  const check::Result result = check::check_linearizable<check::KeyValue>(operations_of(all));
   if (result.verdict == check::Verdict::linearizable) return {};
   if (result.verdict == check::Verdict::undecided) {
     return "the linearizability check of " + result.key + " reached its search limit";
   }
-  return "no sequential order of the operations on " + result.key + " explains their results";
+  std::erase_if(all, [&](const Deed& deed) { return deed.key != result.key; });
+  return describe_offence(all);
 }
 
 void History::add_to(core::Digest& digest) const {

@@ -70,6 +70,9 @@ class History {
     friend auto operator<=>(const Place&, const Place&) = default;
   };
 
+  std::string describe_call(std::size_t number) const;
+  std::string describe_misorder() const;
+  std::string describe_offence(const std::vector<Deed>& deeds) const;
   std::optional<Place> place_of(const Deed& deed) const;
   bool narrow(std::vector<Deed>& deeds) const;
   std::optional<std::string> see_values(Values& values) const;

@@ -3,13 +3,18 @@
 #include <algorithm>
 #include <array>
 #include <charconv>
+#include <chrono>
 #include <utility>
 
+#include "request_labels.hpp"
 #include "sim/sentences.hpp"
 
 namespace raft {
 
 namespace {
+
+/// Followed by the result, so that each kind of failure is counted separately.
+constexpr std::string_view failure_topic = "failure: ";
 
 /// As a follower would: a conflicting entry takes those after it along.
 void place_entry(std::vector<Term>& log, Position entry) {
@@ -24,15 +29,21 @@ std::string column(std::string text, std::size_t width) {
   return text;
 }
 
+std::string ids_of(const std::vector<core::Peer>& peers) {
+  std::string ids;
+  for (const core::Peer& peer : peers) ids += " " + std::to_string(peer.id.value);
+  return ids;
+}
+
 std::optional<std::string> configuration_in(const Record& record) {
   const auto* part = std::get_if<LogFrom>(&record);
   for (std::size_t i = 0; part != nullptr && i < part->entries.size(); ++i) {
     const auto* members = std::get_if<Members>(&part->entries[i].payload);
     if (members == nullptr) continue;
-    std::string voters;
-    for (const core::Peer& voter : members->voters) voters += " " + std::to_string(voter.id.value);
-    return std::string(members->outgoing.empty() ? "appended a" : "appended a joint") +
-           " configuration at " + index_label(part->first + i) + ": voters" + voters;
+    const std::string voters =
+        " configuration at " + index_label(part->first + i) + ": voters" + ids_of(members->voters);
+    if (members->outgoing.empty()) return "appended a" + voters;
+    return "appended a joint" + voters + ", outgoing" + ids_of(members->outgoing);
   }
   return {};
 }
@@ -49,6 +60,25 @@ Index index_named_in(std::string_view violation) {
   return index;
 }
 
+/// The end of the latest operation that a violation names, as in "[1.000s to 1.250s]".
+core::Instant end_named_in(std::string_view violation) {
+  std::int64_t latest_ms = -1;
+  for (auto at = violation.find("s to "); at != std::string_view::npos;
+       at = violation.find("s to ", at + 1)) {
+    std::string digits(violation.substr(at, violation.find(']', at) - at).substr(5));
+    std::erase(digits, '.');
+    std::int64_t ms = -1;
+    std::from_chars(digits.data(), digits.data() + digits.size(), ms);
+    latest_ms = std::max(latest_ms, ms);
+  }
+  if (latest_ms < 0) return core::Instant::max();
+  return core::Instant(std::chrono::milliseconds(latest_ms + 1));
+}
+
+bool breaks(const std::string& violation, Rule rule) {
+  return violation.starts_with(violation_of(rule, ""));
+}
+
 }  // namespace
 
 // ---- Collecting events --------------------------------------------------------------------------
@@ -59,13 +89,15 @@ void Narrator::note(core::Instant at, const std::string& sentence) {
 
 /// Between two lasting events, only a node's latest progress on each topic is kept.
 void Narrator::add(core::NodeId node, const std::string& sentence, const std::string& topic) {
+  std::uint64_t times = 1;
   for (auto event = events_.end(); !topic.empty() && event != events_.begin();) {
     if ((--event)->topic.empty()) break;
     if (event->topic != topic || event->nodes.front() != node) continue;
+    times += event->times;
     events_.erase(event);
     break;
   }
-  events_.push_back({now_, {node}, sentence, topic});
+  events_.push_back({now_, {node}, sentence, topic, times});
 }
 
 void Narrator::on_input(core::Instant at, core::NodeId node, const core::Input<Protocol>& input) {
@@ -75,7 +107,46 @@ void Narrator::on_input(core::Instant at, core::NodeId node, const core::Input<P
     if (!is_new) on_restart(node, start->recovered);
   } else if (const auto* received = std::get_if<core::Receive<Protocol>>(&input)) {
     on_receive(node, received->from, received->message);
+  } else if (const auto* request = std::get_if<core::Request<Protocol>>(&input)) {
+    on_request(node, {{}, request->session.value, request->request.value}, request->command);
   }
+}
+
+void Narrator::on_request(core::NodeId node, const RequestKey& key, const Command& command) {
+  Replica& self = replicas_[node];
+  self.requests[key] = command;
+  if (self.role == "leader" && std::holds_alternative<TransferLeadership>(command)) {
+    add(node, "was asked for " + command_label(command));
+  }
+}
+
+/// A forwarded request is described where it fails, and otherwise where its client gets the result.
+void Narrator::on_response(core::NodeId node, const RequestKey& key, const Result& result) {
+  auto open = replicas_[node].requests.extract(key);
+  if (open.empty()) return;
+  Command& command = open.mapped();
+  auto* write = std::get_if<ClientRequest>(&command);
+  if (write != nullptr) write->once.reset();  // too long for the line, and its entry shows it
+  const std::string sentence =
+      "answered " + command_label(command) + " with " + result_label(result);
+  const bool has_failed =
+      std::holds_alternative<Refused>(result) || std::holds_alternative<Unknown>(result);
+  if (has_failed ? replicas_[node].role != "leader" : std::get<0>(key) != core::NodeId{}) return;
+  add(node, sentence, has_failed ? std::string(failure_topic) + result_label(result) : "reply");
+  if (const auto* read = std::get_if<ClientQuery>(&command); read && !has_failed) {
+    details_.push_back({{now_, {node}, sentence, "reply"}, read->query.key});
+  } else if (write != nullptr) {
+    details_.push_back({{now_, {node}, sentence, "reply"}, kv::key_of(write->operation)});
+  }
+}
+
+/// The first node that writes or sends an entry is the leader that created it.
+void Narrator::on_entry(core::NodeId node, Index index, const Entry& entry) {
+  const auto* change = std::get_if<Change>(&entry.payload);
+  if (change == nullptr || !entries_.insert({entry.term, index}).second) return;
+  const std::string sentence = "logged " + index_label(index) + ": " +
+                               command_label(ClientRequest{change->operation, change->once});
+  details_.push_back({{now_, {node}, sentence, "entry"}, kv::key_of(change->operation)});
 }
 
 void Narrator::on_restart(core::NodeId node, const core::Recovered<Protocol>& recovered) {
@@ -105,7 +176,16 @@ void Narrator::on_receive(core::NodeId node, core::NodeId from, const Message& m
     add(node, "received " + what + " from " + label(from) + ", sent in " + label(term),
         "received from " + label(from));
   };
-  if (const auto* voted = std::get_if<Voted>(&message); voted && voted->granted) {
+  if (const auto* chunk = std::get_if<InstallSnapshot>(&message)) {
+    const std::string sentence =
+        std::string(chunk->done ? "received the last chunk" : "received a chunk") +
+        " of the snapshot up to " + index_label(chunk->last_included_index) + ": offset " +
+        std::to_string(chunk->offset) + ", length " + std::to_string(chunk->parts.size());
+    details_.push_back({{now_, {node}, sentence, "chunk"}, {}});
+  }
+  if (const auto* forward = std::get_if<Forward>(&message)) {
+    on_request(node, {from, forward->id.incarnation, forward->id.number}, forward->command);
+  } else if (const auto* voted = std::get_if<Voted>(&message); voted && voted->granted) {
     if (is_late) return received("a late vote");
     if (!self.voters.insert(from).second) received("a duplicate vote");
   } else if (const auto* ack = std::get_if<Appended>(&message); ack && is_late) {
@@ -137,12 +217,7 @@ void Narrator::on_output(core::Instant at, core::NodeId node, const core::Ready<
   }
   for (const auto& sent : ready.messages) on_send(node, sent.to, sent.message);
   for (const auto& reply : ready.replies) {
-    if (const auto* executed = std::get_if<Executed>(&reply.result)) {
-      const bool is_write = std::holds_alternative<kv::Stored>(executed->answer);
-      add(node, is_write ? "told a client that its write is stored" : "answered a client", "reply");
-    } else if (replicas_[node].role == "leader" && std::holds_alternative<Refused>(reply.result)) {
-      add(node, "rejected a client's request", "reply");
-    }
+    on_response(node, {{}, reply.session.value, reply.request.value}, reply.result);
   }
 }
 
@@ -159,14 +234,17 @@ void Narrator::on_write(core::NodeId node, const std::vector<Record>& records) {
       add(node, "overwrote its log from " + index_label(part->first), "overwrite");
     }
     log.resize(part->first - 1);
-    for (const Entry& entry : part->entries) log.push_back(entry.term);
+    for (const Entry& entry : part->entries) {
+      log.push_back(entry.term);
+      on_entry(node, log.size(), entry);
+    }
   }
 }
 
 void Narrator::on_send(core::NodeId node, core::NodeId to, const Message& message) {
   Replica& self = replicas_[node];
   const Term term = sender_term(message).value_or(self.term);
-  if (term != self.term) self = {term, "follower", self.log, self.commit, 0, {}};
+  if (term != self.term) self = {term, "follower", self.log, self.commit, 0, {}, self.requests};
   if (const auto* request = std::get_if<RequestVote>(&message)) {
     if (std::exchange(self.role, "candidate") == "candidate") return;
     const Position last{request->last_log_term, request->last_log_index};
@@ -191,6 +269,10 @@ void Narrator::on_send(core::NodeId node, core::NodeId to, const Message& messag
     add(node,
         "sent " + label(to) + " a snapshot up to " + index_label(snapshot->last_included_index),
         "snapshot");
+  } else if (std::holds_alternative<TimeoutNow>(message)) {
+    add(node, "sent TimeoutNow to " + label(to));
+  } else if (const auto* response = std::get_if<Forwarded>(&message)) {
+    on_response(node, {to, response->id.incarnation, response->id.number}, response->result);
   }
 }
 
@@ -204,7 +286,10 @@ void Narrator::on_append(core::NodeId node, const AppendEntries& append) {
   std::vector<Term>& log = leader_logs_[append.term];
   const Index before = log.size();
   Index index = append.prev_log_index;
-  for (const Entry& entry : append.entries) place_entry(log, {entry.term, ++index});
+  for (const Entry& entry : append.entries) {
+    place_entry(log, {entry.term, ++index});
+    on_entry(node, index, entry);
+  }
   if (!has_disks_) self.log = log;
   if (log.size() > before) {
     add(node, "sent new entries up to " + label(Position{log.back(), log.size()}), "append");
@@ -232,13 +317,34 @@ void Narrator::on_ack(core::NodeId node, core::NodeId to, const Appended& ack) {
 
 // ---- The account --------------------------------------------------------------------------------
 
+/// Replaces the routine of replication with the operations on the key that the violation names, or
+/// on all keys if it names none.
+std::vector<Narrator::Event> Narrator::events_about_contents(const std::string& violation) const {
+  const bool is_history = breaks(violation, Rule::linearizability);
+  std::vector<Event> events = events_;
+  std::erase_if(events, [&](const Event& event) {
+    return !event.topic.empty() && event.topic != "overwrite" && event.topic != "snapshot" &&
+           (is_history || event.topic != "saving");
+  });
+  for (const auto& [event, key] : details_) {
+    if (event.topic == (is_history ? "chunk" : "reply")) continue;
+    if (!violation.contains("key-") || violation.contains(key)) {
+      events.push_back({event.at, event.nodes, event.sentence, {}});
+    }
+  }
+  const core::Instant end = end_named_in(violation);
+  std::erase_if(events, [&](const Event& event) { return event.at >= end; });
+  std::ranges::stable_sort(events, {}, &Event::at);
+  return events;
+}
+
 /// Joins equal sentences of different nodes. If there are too many, drops the oldest routine ones.
-std::vector<std::string> Narrator::sentences() const {
+std::vector<std::string> Narrator::sentences(const std::vector<Event>& events) {
   constexpr auto routine = std::to_array<std::string_view>({"append", "refusal", "reply"});
   constexpr std::ptrdiff_t screen = 24;
   constexpr std::size_t always_shown = 8;
   std::vector<Event> joined;
-  for (const Event& event : events_) {
+  for (const Event& event : events) {
     if (joined.empty() || event.nodes.empty() || joined.back().sentence != event.sentence) {
       joined.push_back(event);
     } else if (std::ranges::count(joined.back().nodes, event.nodes.front()) == 0) {
@@ -249,7 +355,12 @@ std::vector<std::string> Narrator::sentences() const {
   std::vector<std::string> lines;
   for (std::size_t i = 0; i < joined.size(); ++i) {
     Event& event = joined[i];
-    const bool is_routine = std::ranges::count(routine, event.topic) > 0;
+    const bool is_failure = event.topic.starts_with(failure_topic);
+    const bool is_routine = is_failure || std::ranges::count(routine, event.topic) > 0;
+    if (is_failure && event.times > 1) {
+      event.sentence = "answered " + std::to_string(event.times) + " requests with " +
+                       event.topic.substr(failure_topic.size());
+    }
     if (is_routine && i + always_shown < joined.size() && excess-- > 0) continue;
     std::ranges::stable_sort(event.nodes);
     const std::string subject = event.nodes.empty() ? "*" : sim::node_list(event.nodes);
@@ -288,9 +399,15 @@ std::vector<std::string> Narrator::table(const std::string& violation) const {
 
 sim::Account Narrator::account(const sim::Finding& finding) const {
   sim::Account account;
-  account.events = sentences();
+  const bool is_about_contents = breaks(finding.what, Rule::linearizability) ||
+                                 breaks(finding.what, Rule::same_state) ||
+                                 breaks(finding.what, Rule::exactly_once);
+  account.events = sentences(is_about_contents ? events_about_contents(finding.what) : events_);
   account.state = table(finding.what);
-  sim::cite_rule(rule_texts(), finding, account);
+  // For the shipped core, the simulator itself reports a missed deadline, and names no rule.
+  const bool is_overdue = finding.checker == "liveness";
+  sim::cite_rule(rule_texts(), is_overdue ? finding_of(Rule::replication_liveness, "") : finding,
+                 account);
   return account;
 }
 

@@ -6,6 +6,7 @@
 #include <map>
 #include <set>
 #include <string>
+#include <tuple>
 #include <vector>
 
 #include "rule.hpp"
@@ -27,8 +28,18 @@ class Narrator {
     core::Instant at;
     std::vector<core::NodeId> nodes;  // the subject of the sentence; none for a note
     std::string sentence;
-    std::string topic;  // a node's next event on the same topic replaces it; empty: it stays
+    std::string topic;        // a node's next event on the same topic replaces it; empty: it stays
+    std::uint64_t times = 1;  // including those that it replaced
   };
+
+  /// An event that is shown only if the violation is about the contents of the store.
+  struct Detail {
+    Event event;
+    std::string key;  // empty: it may concern any
+  };
+
+  /// The node that forwarded a request (0: none), and the two numbers that identify it there.
+  using RequestKey = std::tuple<core::NodeId, std::uint64_t, std::uint64_t>;
 
   struct Replica {
     Term term;
@@ -37,6 +48,7 @@ class Narrator {
     Index commit = 0;
     Index acknowledged = 0;         // in this term
     std::set<core::NodeId> voters;  // in this term
+    std::map<RequestKey, Command> requests;
   };
 
   void add(core::NodeId node, const std::string& sentence, const std::string& topic = {});
@@ -46,11 +58,17 @@ class Narrator {
   void on_append(core::NodeId node, const AppendEntries& append);
   void on_ack(core::NodeId node, core::NodeId to, const Appended& ack);
   void on_write(core::NodeId node, const std::vector<Record>& records);
-  std::vector<std::string> sentences() const;
+  void on_entry(core::NodeId node, Index index, const Entry& entry);
+  void on_request(core::NodeId node, const RequestKey& key, const Command& command);
+  void on_response(core::NodeId node, const RequestKey& key, const Result& result);
+  std::vector<Event> events_about_contents(const std::string& violation) const;
+  static std::vector<std::string> sentences(const std::vector<Event>& events);
   std::vector<std::string> table(const std::string& violation) const;
 
   core::Instant now_;
   std::vector<Event> events_;
+  std::vector<Detail> details_;
+  std::set<Position> entries_;
   std::map<core::NodeId, Replica> replicas_;
   std::map<Term, std::vector<Term>> leader_logs_;
   bool has_disks_ = false;  // then the logs come from writes, and otherwise from messages

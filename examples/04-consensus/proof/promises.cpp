@@ -21,6 +21,7 @@ void Promises::on_ready(core::NodeId node, const core::Ready<Protocol>& ready) {
 void Promises::on_step(core::NodeId node, const core::Input<Protocol>& input,
                        const core::Ready<Protocol>&) {
   rules_.on_input(node, input);
+  clients_.on_input(node, input);
   const bool starts = std::holds_alternative<core::Start<Protocol>>(input);
   if (starts && !started_.insert(node).second) has_restarted_ = true;
   const auto* received = std::get_if<core::Receive<Protocol>>(&input);
@@ -57,8 +58,9 @@ void Promises::on_overdue() {
 
 void Promises::at_end() {
   if (!is_judged(Guarantee::linearizable)) return;
-  if (auto wrong = clients_.history().what_is_wrong())
-    blame(Guarantee::linearizable, std::move(*wrong));
+  if (const auto wrong = clients_.history().what_is_wrong()) {
+    blame(Guarantee::linearizable, violation_of(Rule::linearizability, *wrong));
+  }
 }
 
 std::vector<sim::Tally> Promises::tallies() const { return {{"leaders", rules_.leaders()}}; }

@@ -103,6 +103,11 @@ constexpr auto all_rules = std::to_array<NamedRule>({
       "A leader that reaches a majority commits requests and replies to them. It resends what was "
       "lost, and backs up after a mismatch.",
       log_page, "Log matching"}},
+    {"linearizable",
+     {"Linearizability",
+      "Each operation takes effect once, at some moment between its request and its response, and "
+      "a rejected one has no effect.",
+      machine_page, "Linearizable reads"}},
     {"election-timer",
      {"Election Timer",
       "A follower resets its election timer when it grants a vote or receives a message from the "
@@ -141,8 +146,8 @@ constexpr auto all_rules = std::to_array<NamedRule>({
       "can never take effect. Until then its outcome is unknown.",
       readme_page, "How it works"}},
     {"answered-in-time",
-     {"Request Timeout", "Every read and write gets a response within the request timeout.",
-      readme_page, "How it works"}},
+     {"Request Timeout", "Every request gets a response within its timeout.", readme_page,
+      "How it works"}},
     {"founded-with-disks",
      {"Bootstrap",
       "A cluster is bootstrapped by nodes with the same list of peers, and a configuration records "
@@ -169,8 +174,32 @@ constexpr auto all_rules = std::to_array<NamedRule>({
      {"Connected Members",
       "A node's peers are exactly the members, and any new voters that are catching up.",
       readme_page, "How it works"}},
+    {"forwarding",
+     {"Forwarding",
+      "A follower forwards a request that it does not answer itself, and relays the leader's "
+      "response.",
+      readme_page, "How it works"}},
+    {"pre-vote",
+     {"Pre-Vote",
+      "A node starts an election only after a majority has granted it a pre-vote, or on "
+      "TimeoutNow. A node that has a live leader grants none.",
+      readme_page, "How it works"}},
+    {"leadership-transfer",
+     {"Leadership Transfer",
+      "A leader sends TimeoutNow to its successor as soon as that node has the whole log, and no "
+      "earlier. A follower that receives it in the same term starts an election.",
+      readme_page, "How it works"}},
+    {"message-size",
+     {"Message Size",
+      "A message stays within the configured limits, unless it carries a single entry or key.",
+      readme_page, "How it works"}},
+    {"log-compaction",
+     {"Log Compaction",
+      "A node begins a snapshot once its log has grown by snapshot_bytes plus the size of the last "
+      "one. It finishes that snapshot, and then drops all but the last few entries that it covers.",
+      readme_page, "How it works"}},
 });
-static_assert(all_rules.size() == std::to_underlying(Rule::connected_members) + 1);
+static_assert(all_rules.size() == std::to_underlying(Rule::log_compaction) + 1);
 
 }  // namespace
 

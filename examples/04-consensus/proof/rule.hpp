@@ -35,6 +35,8 @@ enum class Rule : std::uint8_t {
   // Progress after the faults have ended, which promises.hpp checks.
   election_liveness,
   replication_liveness,
+  // The clients' history, at the end of a run.
+  linearizability,
   // Only in the shipped core.
   election_timer,
   monotonic_state,
@@ -49,6 +51,11 @@ enum class Rule : std::uint8_t {
   safe_change,
   catch_up_first,
   connected_members,
+  forwarding,
+  pre_vote,
+  leadership_transfer,
+  message_size,
+  log_compaction,
 };
 
 /// In the order of Rule.

@@ -2,25 +2,11 @@
 #include <algorithm>
 #include <ranges>
 
+#include "request_labels.hpp"
 #include "rules.hpp"
 #include "sim/sentences.hpp"
 
 namespace raft {
-
-namespace {
-
-std::string answer_label(const Answer& answer) {
-  if (std::holds_alternative<kv::Missing>(answer)) return "\"missing\"";
-  if (const auto* stored = std::get_if<kv::Stored>(&answer)) {
-    return "\"stored as version " + std::to_string(stored->version) + "\"";
-  }
-  if (const auto* found = std::get_if<kv::Found>(&answer)) {
-    return "a value with version " + std::to_string(found->version);
-  }
-  return "a rejection";
-}
-
-}  // namespace
 
 /// The leader, and the followers whose acknowledgements of this term have reached it.
 std::vector<core::NodeId> Rules::replicas_of(core::NodeId leader, Term term, Index index) {

@@ -204,9 +204,27 @@ TEST(RaftRules, ARandomSeedIsShrunkAndEndsAtTheViolation) {
   MistakenNode::mistake() = replies(kv::Stored{99}, kv::Stored{});
   const std::string text = first_failure<MistakenNode>(8, 8);
   EXPECT_TRUE(text.starts_with("Seed 8, shrunk from ")) << text;
-  EXPECT_TRUE(text.contains("told a client that its write is stored\n\n")) << text;
+  EXPECT_TRUE(text.contains(" with \"stored as version 99\"\n\n")) << text;
   EXPECT_TRUE(text.contains("  leader in term ")) << text;
   EXPECT_EQ(text, first_failure<MistakenNode>(8, 8));
+}
+
+TEST(RaftRules, AHistoryIsExplainedByTheOperationsOnItsKey) {
+  MistakenNode::mistake() = replies(kv::TooLarge{}, kv::Stored{});
+  const std::string text = first_failure<MistakenNode>(8, 8);
+  EXPECT_TRUE(text.contains("Linearizability: no order of the operations explains why")) << text;
+  EXPECT_TRUE(text.contains(" with \"too large\"\n")) << text;
+  EXPECT_TRUE(text.contains("\nread: src/consensus/")) << text;
+}
+
+TEST(RaftRules, AStuckRequestIsExplainedByItsLastResponse) {
+  MistakenNode::mistake() = {.after = [](const NodeInput&, NodeOutput& ready) {
+    for (auto& reply : ready.replies) reply.result = Unknown{};
+  }};
+  const std::string text = first_failure<MistakenNode>(8, 8);
+  EXPECT_TRUE(text.contains("Replication Liveness")) << text;
+  EXPECT_TRUE(text.contains(" last answered ")) << text;
+  EXPECT_TRUE(text.contains(" requests with \"outcome unknown\"\n")) << text;
 }
 
 TEST(RaftRules, NameSectionsThatTheBookHas) {

@@ -129,7 +129,7 @@ std::string first_failure(std::uint64_t first, std::uint64_t last) {
 /// The scripted scenarios alone must find it.
 void expect_caught(const Mistake& mistake, const std::string& words) {
   MistakenNode::mistake() = mistake;
-  const std::string text = first_failure<MistakenNode>(0, 7);
+  const std::string text = first_failure<MistakenNode>(0, 8);
   EXPECT_TRUE(text.contains(words)) << "wanted: " << words << "\n" << text;
   EXPECT_TRUE(text.contains("\nread: src/consensus/")) << text;
 }
@@ -202,16 +202,16 @@ TEST(RaftRules, CatchStateThatIsNotRestored) {
 
 TEST(RaftRules, ARandomSeedIsShrunkAndEndsAtTheViolation) {
   MistakenNode::mistake() = replies(kv::Stored{99}, kv::Stored{});
-  const std::string text = first_failure<MistakenNode>(8, 8);
-  EXPECT_TRUE(text.starts_with("Seed 8, shrunk from ")) << text;
+  const std::string text = first_failure<MistakenNode>(9, 9);
+  EXPECT_TRUE(text.starts_with("Seed 9, shrunk from ")) << text;
   EXPECT_TRUE(text.contains(" with \"stored as version 99\"\n\n")) << text;
   EXPECT_TRUE(text.contains("  leader in term ")) << text;
-  EXPECT_EQ(text, first_failure<MistakenNode>(8, 8));
+  EXPECT_EQ(text, first_failure<MistakenNode>(9, 9));
 }
 
 TEST(RaftRules, AHistoryIsExplainedByTheOperationsOnItsKey) {
   MistakenNode::mistake() = replies(kv::TooLarge{}, kv::Stored{});
-  const std::string text = first_failure<MistakenNode>(8, 8);
+  const std::string text = first_failure<MistakenNode>(9, 9);
   EXPECT_TRUE(text.contains("Linearizability: no order of the operations explains why")) << text;
   EXPECT_TRUE(text.contains(" with \"too large\"\n")) << text;
   EXPECT_TRUE(text.contains("\nread: src/consensus/")) << text;
@@ -221,7 +221,7 @@ TEST(RaftRules, AStuckRequestIsExplainedByItsLastResponse) {
   MistakenNode::mistake() = {.after = [](const NodeInput&, NodeOutput& ready) {
     for (auto& reply : ready.replies) reply.result = Unknown{};
   }};
-  const std::string text = first_failure<MistakenNode>(8, 8);
+  const std::string text = first_failure<MistakenNode>(9, 9);
   EXPECT_TRUE(text.contains("Replication Liveness")) << text;
   EXPECT_TRUE(text.contains(" last answered ")) << text;
   EXPECT_TRUE(text.contains(" requests with \"outcome unknown\"\n")) << text;

@@ -66,6 +66,15 @@ TEST(Log, TheAttemptCountSurvivesACrash) {
   EXPECT_EQ(again[0].attempt, 2U);
 }
 
+TEST(Log, ADelayedTaskStaysDelayedAcrossACrash) {
+  Bench bench;
+  bench.enqueue(NewTask{core::Bytes("1"), 5'000});
+  bench.crash(1'000ms);
+  EXPECT_TRUE(bench.lease().empty());
+  bench.pass(5'000ms);
+  EXPECT_EQ(bench.lease().size(), 1U);
+}
+
 TEST(Log, ADeadLetterSurvivesACrash) {
   Bench bench;
   NewTask once{core::Bytes("1")};

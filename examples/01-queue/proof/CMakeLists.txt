@@ -9,7 +9,9 @@ lab_program(queue_sim
   LINKS queue_core queue_work_sim)
 
 # Any core of the queue, judged by its promises alone: built once for all of them.
-lab_library(queue_any_sim SOURCES any_system.cpp simulator.cpp promises.cpp LINKS queue_any queue_work_sim)
+lab_library(queue_any_sim
+  SOURCES any_system.cpp simulator.cpp promises.cpp reply_rules.cpp
+  LINKS queue_any queue_work_sim)
 
 if(LAB_SIM_ONLY)
   return()
@@ -25,7 +27,7 @@ lab_test(queue_test
   LINKS queue_core)
 lab_test(queue_messages_test SOURCES messages_test.cpp LINKS queue_core wire_json)
 lab_test(queue_promises_test SLOW
-  SOURCES promises_test.cpp task_story_test.cpp explanation_test.cpp
+  SOURCES promises_test.cpp reply_rules_test.cpp task_story_test.cpp explanation_test.cpp
   LINKS queue_core queue_any_sim)
 if(TARGET queue_promises_test)
   target_compile_definitions(queue_promises_test PRIVATE LAB_ROOT="${PROJECT_SOURCE_DIR}")

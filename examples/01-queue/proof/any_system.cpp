@@ -22,6 +22,22 @@ Ask ask_for_dead_letters(const AnyOptions& options, sim::ClientId id, TaskId aft
           ListDead{Workload::client_config(options.queue, id).queue, after, 100}};
 }
 
+/// An operator retries or drops some of the dead letters on a page, and requests the next page.
+std::vector<sim::Reaction<Work>> handle_page(const DeadLetters& letters, core::Prng& prng) {
+  std::vector<sim::Reaction<Work>> reactions;
+  for (const TaskInfo& letter : letters.tasks) {
+    const std::chrono::milliseconds after(prng.between(0, 500));
+    const std::uint64_t choice = prng.below(4);
+    if (choice == 0) reactions.push_back({after, Ask{0, RetryDead{letter.queue, letter.task}}});
+    if (choice == 1) reactions.push_back({after, Ask{0, DropDead{letter.queue, letter.task}}});
+  }
+  if (!letters.more || letters.tasks.empty()) return reactions;
+  const TaskInfo& last = letters.tasks.back();
+  const ListDead next{last.queue, last.task, draw(prng, 1, 3)};
+  reactions.push_back({core::Duration(0), Ask{0, next}});
+  return reactions;
+}
+
 }  // namespace
 
 void AnySystem::judge(std::uint32_t count) { judged() = count; }
@@ -29,7 +45,7 @@ void AnySystem::judge(std::uint32_t count) { judged() = count; }
 sim::FaultSet AnySystem::faults() { return Workload::faults(); }
 
 /// No limit is close, and no task is delayed. A task that always fails comes to an end only where
-/// its attempts are bounded.
+/// its attempts are bounded; only there does an operator handle dead letters, in most runs.
 AnyOptions AnySystem::draw_options(core::Prng& prng) {
   AnyOptions any;
   any.promises = judged();
@@ -55,6 +71,11 @@ AnyOptions AnySystem::draw_options(core::Prng& prng) {
   options.attempts = draw(prng, 2, 5);
   options.backoff_ms = draw(prng, 20, 500);
   options.snapshot_bytes = draw(prng, 500, 6'000);
+  const bool has_operator = prng.below(3) < 2;
+  if (has_operator && bounded) {
+    options.ask_percent = draw(prng, 5, 15);
+    options.poison_percent = draw(prng, 3, 8);
+  }
   return any;
 }
 
@@ -79,7 +100,10 @@ Client AnySystem::client(const AnyOptions& options, sim::ClientId id, std::uint6
 }
 
 Work AnySystem::draw_work(const AnyOptions& options, sim::ClientId id, core::Prng& prng) {
-  return Workload::draw_work(options.queue, id, prng);
+  Work work = Workload::draw_work(options.queue, id, prng);
+  if (!std::holds_alternative<Ask>(work)) return work;
+  // The promises do not cover the shipped core's other queries and settings.
+  return Ask{0, ListDead{Workload::client_config(options.queue, id).queue, {}, draw(prng, 1, 3)}};
 }
 
 std::optional<Work> AnySystem::fresh_work(const AnyOptions& options, sim::ClientId id,
@@ -94,9 +118,12 @@ std::vector<sim::Reaction<Work>> AnySystem::react(const AnyOptions& options, sim
     return Workload::react(options.queue, id, outcome, prng);
   }
   const Answered* answered = std::get_if<Answered>(&outcome);
-  if (answered == nullptr || answered->number != dead_letters_number) return {};
+  if (answered == nullptr) return {};
   const DeadLetters* letters =
       answered->result ? std::get_if<DeadLetters>(&*answered->result) : nullptr;
+  if (answered->number != dead_letters_number) {
+    return letters != nullptr ? handle_page(*letters, prng) : std::vector<sim::Reaction<Work>>();
+  }
   if (letters != nullptr && letters->more && !letters->tasks.empty()) {
     return {{core::Duration(0), ask_for_dead_letters(options, id, letters->tasks.back().task)}};
   }

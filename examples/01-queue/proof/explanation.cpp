@@ -78,6 +78,27 @@ constexpr auto rules = std::to_array<sim::RuleText>({
      building, "The broker dies"},
     {"liveness", "Once the faults stop, new tasks are stored and all tasks are processed.", pattern,
      "Who notices, and when?"},
+    {"Valid Lease Accepted",
+     "Until a lease expires, the broker accepts an ack, nack or extension with its token.",
+     building, "The worker that wasn't dead"},
+    {"One Attempt per Delivery",
+     "The attempt count rises by one with each lease that a reply contains. Retrying a dead "
+     "letter resets it to 0.",
+     building, "The photo that always fails"},
+    {"Bounded Backoff",
+     "A nacked task is available again within backoff_ms, doubled for each earlier attempt and "
+     "capped at max_backoff_ms. A retried dead letter is available at once.",
+     building, "The photo that always fails"},
+    {"Dead Letter Retention",
+     "A dead letter is listed, and can be retried or dropped, until one of those succeeds.",
+     building, "The photo that always fails"},
+    {"Dead Letter Listing",
+     "list_dead returns at most max dead letters with IDs above after, each with its max_attempts.",
+     building, "The photo that always fails"},
+    {"Every Request Answered",
+     "A request gets its reply once the writes before it are durable, unless its own session "
+     "has closed.",
+     building, "The broker dies"},
 });
 
 }  // namespace

@@ -13,7 +13,7 @@
 
 namespace queue {
 
-/// One for each checker, under the checker's name.
+/// One for each checker, under the checker's name, and one for each rule of reply_rules.cpp.
 std::span<const sim::RuleText> rule_texts();
 
 /// The first task that a violation message names, as "task 7" or "task=7".

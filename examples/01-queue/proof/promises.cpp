@@ -23,9 +23,6 @@ bool is_ack(const Command& command) {
   return std::holds_alternative<Ack>(command) || std::holds_alternative<AckMany>(command);
 }
 
-/// The checker of answers that are none to their command.
-constexpr std::string_view misanswered = "contract";
-
 /// What answers a command that is not refused.
 std::string_view answer_to(const Command& command) {
   return std::visit(core::Overloaded{
@@ -52,8 +49,8 @@ std::optional<std::string> misfit(const Command& command, const Result& result) 
 
 }  // namespace
 
-Promises::Promises(const AnyOptions& options)
-    : judged_(options.promises), config_(AnySystem::config(options, {})) {}
+Promises::Promises(const AnyOptions& options, Vantage vantage)
+    : judged_(options.promises), vantage_(vantage), config_(AnySystem::config(options, {})) {}
 
 /// Of each checker the first time is told, and nothing after an answer that fits no question: what
 /// follows may only be its consequence.
@@ -97,7 +94,7 @@ void Promises::on_outcome(core::Instant, sim::ClientId client, const Outcome& ou
 
 void Promises::on_step(core::Instant, core::NodeId, const core::Now& now,
                        const core::Input<Protocol>& input, const core::Ready<Protocol>& ready,
-                       Cores) {
+                       Cores cores) {
   if (const auto* start = std::get_if<core::Start<Protocol>>(&input)) {
     see_start(now, start->incarnation);
   } else if (const auto* request = std::get_if<core::Request<Protocol>>(&input)) {
@@ -108,6 +105,7 @@ void Promises::on_step(core::Instant, core::NodeId, const core::Now& now,
   for (; replies_seen_ < ready.replies.size(); ++replies_seen_) {
     see_reply(now, ready.replies[replies_seen_]);
   }
+  check_unanswered(input, ready, cores);
   last_ = now;
 }
 
@@ -120,6 +118,9 @@ void Promises::see_start(const core::Now& now, std::uint64_t incarnation) {
   incarnation_ = incarnation;
   for (const auto& [request, asked] : asked_) give_up(asked);
   asked_.clear();
+  backoffs_.clear();
+  writing_.clear();
+  has_room_ = true;
   const core::Duration moved = (now.mono - last_.mono) - (now.wall - last_.wall);
   for (auto& [id, task] : tasks_) {
     if (!task.holder) continue;
@@ -131,6 +132,9 @@ void Promises::see_start(const core::Now& now, std::uint64_t incarnation) {
 /// Who asks for a lease to end may have it ended from now on, whether or not the answer arrives.
 void Promises::see_request(const core::Now& now, const core::Request<Protocol>& request) {
   Asked asked{request.command, now, {}};
+  asked.number = ++requests_;
+  asked.lost_polls = lost_polls_;
+  see_operator_request(asked);
   if (const Enqueue* enqueue = std::get_if<Enqueue>(&request.command)) {
     for (const NewTask& task : enqueue->tasks) {
       sent_[task.payload] = {enqueue->queue, task.max_attempts};
@@ -143,6 +147,8 @@ void Promises::see_request(const core::Now& now, const core::Request<Protocol>& 
     HandOut& holder = *task->holder;
     if (holder.acked || holder.nacked || holder.ends_by < now.mono) continue;
     asked.held.push_back(held.task);
+    if (!holder.may_be_acked && !holder.may_be_nacked) asked.valid_until[held.task] = holder.until;
+    if (is_ack(request.command)) holder.may_be_acked = true;
     if (std::holds_alternative<Nack>(request.command)) {
       holder.may_be_nacked = true;
       holder.until = std::min(holder.until, now.mono);
@@ -159,10 +165,17 @@ void Promises::see_closed(core::SessionId session) {
   auto last = first;
   for (; last != asked_.end() && last->first.first == session; ++last) give_up(last->second);
   asked_.erase(first, last);
+  for (auto& [request, asked] : asked_) asked.outlived_session = true;
 }
 
-/// No answer will come. An ack may have been carried out all the same.
+/// No answer will come. The request may have been carried out all the same.
 void Promises::give_up(const Asked& asked) {
+  if (std::holds_alternative<Lease>(asked.command)) {
+    ++lost_polls_;
+    backoffs_.clear();
+  }
+  const DropDead* drop = std::get_if<DropDead>(&asked.command);
+  if (Task* task = drop != nullptr ? find(drop->task) : nullptr) task->may_be_dropped = true;
   if (!is_ack(asked.command)) return;
   for (const TaskId id : asked.held) {
     Task* task = find(id);
@@ -177,6 +190,7 @@ void Promises::see_reply(const core::Now& now, const core::Reply<Protocol>& repl
   if (question.empty()) return;
   const Asked& asked = question.mapped();
   if (const auto wrong = misfit(asked.command, reply.result)) found(misanswered, {}, *wrong);
+  check_rejections(now, asked, reply.result);
   const bool done = std::holds_alternative<Done>(reply.result);
   std::visit(core::Overloaded{
                  [&](const Enqueue& command) {
@@ -186,6 +200,7 @@ void Promises::see_reply(const core::Now& now, const core::Reply<Protocol>& repl
                  [&](const Lease& command) {
                    const Leased* leased = std::get_if<Leased>(&reply.result);
                    if (leased == nullptr) return;
+                   if (leased->tasks.empty()) check_empty_poll(asked, command);
                    for (const LeasedTask& task : leased->tasks) {
                      see_handed_out(now, asked, command, task);
                    }
@@ -201,28 +216,19 @@ void Promises::see_reply(const core::Now& now, const core::Reply<Protocol>& repl
                    }
                  },
                  [&](const Nack& command) {
-                   HandOut* holder = done ? see_used(asked, command.held) : nullptr;
-                   if (holder != nullptr) holder->nacked = true;
+                   if (done) see_nacked(now, asked, command.held);
                  },
                  [&](const Extend& command) {
                    if (done) see_extended(now, asked, command);
                  },
-                 [&](const ListDead&) {
+                 [&](const ListDead& command) {
                    const DeadLetters* letters = std::get_if<DeadLetters>(&reply.result);
                    if (letters == nullptr) return;
-                   for (const TaskInfo& letter : letters->tasks) see_dead(letter);
+                   for (const TaskInfo& letter : letters->tasks) see_dead(asked, letter);
+                   check_listing(asked, command, *letters);
                  },
-                 [&](const RetryDead& command) {
-                   Task* task = done ? find(command.task) : nullptr;
-                   if (task == nullptr) return;
-                   task->end = End::none;
-                   task->handed_out = 0;
-                   task->holder.reset();
-                 },
-                 [&](const DropDead& command) {
-                   Task* task = done ? find(command.task) : nullptr;
-                   if (task != nullptr) task->end = End::dropped;
-                 },
+                 [&](const RetryDead&) { see_operator_reply(now, asked, reply.result); },
+                 [&](const DropDead&) { see_operator_reply(now, asked, reply.result); },
                  [](const auto&) {},
              },
              asked.command);
@@ -273,6 +279,10 @@ void Promises::see_handed_out(const core::Now& now, const Asked& asked, const Le
                               const LeasedTask& lease) {
   Task& task = hear_of(lease.task, command.queue, lease.payload);
   const std::string name = name_of(lease.task);
+  // A retry can take effect without a reply.
+  const bool starts_over =
+      task.end == End::dead || (task.holder && lease.attempt <= task.holder->attempt);
+  if (task.retries > 0 && starts_over) reset_attempts(task);
   if (task.holder) {
     const HandOut& before = *task.holder;
     if (task.end == End::done) {
@@ -294,6 +304,9 @@ void Promises::see_handed_out(const core::Now& now, const Asked& asked, const Le
   if (is_first_since && lease.attempt > 0) task.handed_out = lease.attempt - 1;
   ++task.handed_out;
   task.tokens.insert(lease.lease);
+  task.lost_polls = asked.lost_polls;
+  task.delivered_after = requests_;
+  backoffs_.erase(lease.task);
   task.end = End::none;
   const core::Instant soonest = asked.seen.mono + visibility(command.visibility_ms);
   const core::Instant latest = now.mono + visibility(command.visibility_ms);
@@ -327,6 +340,7 @@ void Promises::see_attempt(const core::Now& now, TaskId id, const Task& task,
   }
   if (lease.attempt == 0)
     broken(Promise::attempts_bounded, id, name + " was delivered as attempt 0");
+  check_attempts(id, task, lease.attempt, 1);
   if (!task.holder) return;
   const HandOut& before = *task.holder;
   if (task.end == End::dead) {
@@ -338,7 +352,7 @@ void Promises::see_attempt(const core::Now& now, TaskId id, const Task& task,
                  name + " was delivered as attempt " + std::to_string(lease.attempt) +
                      " after attempt " + std::to_string(before.attempt));
   }
-  if (now.mono >= before.until && now.mono < before.until + least_pause(before.attempt)) {
+  if (now.mono >= before.until && now.mono < before.until + full_pause(before.attempt) / 2) {
     broken_since(
         Promise::attempts_bounded, id, before.incarnation,
         name + " was retried without a backoff after attempt " + std::to_string(before.attempt));
@@ -349,12 +363,12 @@ std::uint32_t Promises::max_attempts_of(const Task& task) const {
   return task.sent.max_attempts == 0 ? config_.default_attempts : task.sent.max_attempts;
 }
 
-/// Half of it is by chance.
-core::Duration Promises::least_pause(std::uint32_t attempts) const {
+/// The longest backoff after that many attempts. Jitter may take off up to half.
+std::chrono::milliseconds Promises::full_pause(std::uint32_t attempts) const {
   std::uint64_t pause = config_.backoff_ms;
   for (std::uint32_t i = 1; i < attempts && pause < config_.max_backoff_ms; ++i) pause *= 2;
   pause = std::min<std::uint64_t>(pause, config_.max_backoff_ms);
-  return std::chrono::milliseconds(static_cast<std::int64_t>(pause / 2));
+  return std::chrono::milliseconds(static_cast<std::int64_t>(pause));
 }
 
 /// A lease was of use. It must have been running when the broker was asked. Gives it back, if it is
@@ -391,9 +405,19 @@ void Promises::see_extended(const core::Now& now, const Asked& asked, const Exte
   holder->ends_by = now.mono + visibility(command.visibility_ms);
 }
 
-void Promises::see_dead(const TaskInfo& letter) {
+void Promises::see_nacked(const core::Now& now, const Asked& asked, const Holding& held) {
+  HandOut* holder = see_used(asked, held);
+  if (holder == nullptr) return;
+  holder->nacked = true;
+  if (holder->attempt < max_attempts_of(*find(held.task)) && asked.lost_polls == lost_polls_) {
+    backoffs_[held.task] = {now.mono, full_pause(holder->attempt)};
+  }
+}
+
+void Promises::see_dead(const Asked& asked, const TaskInfo& letter) {
   Task& task = hear_of(letter.task, letter.queue, letter.payload);
-  if (letter.state != TaskState::failed) return;
+  const bool is_outdated = task.operated_by > asked.number;
+  if (letter.state != TaskState::failed || is_outdated) return;
   const std::string name = name_of(letter.task);
   if (task.end == End::done) {
     const std::uint64_t since = task.holder ? task.holder->incarnation : incarnation_;
@@ -405,14 +429,17 @@ void Promises::see_dead(const TaskInfo& letter) {
            name + " is a dead letter after " + std::to_string(letter.attempts) + " of " +
                std::to_string(max_attempts_of(task)) + " attempts");
   }
+  check_dead_letter(task, letter);
   task.end = End::dead;
+  task.listed_by = asked.number;
+  task.settled_in = incarnation_;
 }
 
 // ---- The end ------------------------------------------------------------------------------------
 
 /// One that is tried for ever is not lost: it breaks another promise.
 bool Promises::has_come_to_its_end(const Task& task) const {
-  return task.end != End::none || task.handed_out > max_attempts_of(task);
+  return task.end != End::none || task.may_be_dropped || task.handed_out > max_attempts_of(task);
 }
 
 std::optional<std::string> Promises::unserved() const {
@@ -455,6 +482,10 @@ std::uint64_t Promises::digest() const {
     add_number(task.owed);
     add_number(task.handed_out);
     add_number(task.end);
+    digest.add(task.lost_polls).add(task.settled_in);
+    add_number(task.retries);
+    add_number(task.may_be_dropped);
+    add_number(is_surely_dead(task));
     for (const LeaseToken& token : task.tokens) add_lease(token);
     if (!task.holder) continue;
     add_lease(task.holder->token);
@@ -463,12 +494,20 @@ std::uint64_t Promises::digest() const {
     add_number(task.holder->acked);
     add_number(task.holder->nacked);
     add_number(task.holder->may_be_nacked);
+    add_number(task.holder->may_be_acked);
   }
   for (const auto& [request, asked] : asked_) {
     digest.add(request.first).add(request.second).add(wire::encode(asked.command));
     digest.add(asked.seen.mono);
     for (const TaskId id : asked.held) digest.add(id);
+    for (const auto& [id, until] : asked.valid_until) digest.add(id).add(until);
+    digest.add(asked.lost_polls);
+    add_number(asked.names_dead_letter);
   }
+  for (const auto& [id, backoff] : backoffs_) digest.add(id).add(backoff.since);
+  for (const auto& [lane, seq] : writing_) digest.add(seq);
+  digest.add(lost_polls_);
+  add_number(has_room_);
   for (const auto& [client, number] : fresh_) digest.add(client).add(number);
   for (const sim::Finding& finding : noted_) digest.add(finding.checker);
   digest.add(incarnation_).add(last_.mono).add(last_.wall);

@@ -5,6 +5,7 @@
 #pragma once
 
 #include <array>
+#include <chrono>
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -53,6 +54,13 @@ inline constexpr std::array<sim::Promise, 6> all_promises = {{
      "attempts and completions."},
 }};
 
+/// The checker of replies that are missing or do not fit their request.
+inline constexpr std::string_view misanswered = "contract";
+
+/// Where requests and replies are observed. Clients see them late, out of order or not at all,
+/// which is too little for the rules in reply_rules.cpp.
+enum class Vantage : std::uint8_t { broker, clients };
+
 /// It goes on after a broken promise, so that a run tells which of them are kept. What a crash of
 /// the broker undid is held against survives-restart, and against no other.
 ///
@@ -62,7 +70,7 @@ inline constexpr std::array<sim::Promise, 6> all_promises = {{
 /// An answer to another question breaks no promise but the contract: nobody can tell what it means.
 class Promises : public sim::Watcher<AnyQueue, Client> {
  public:
-  explicit Promises(const AnyOptions& options);
+  explicit Promises(const AnyOptions& options, Vantage vantage = Vantage::broker);
 
   void on_submit(core::Instant at, sim::ClientId client, const Work& work) override;
   void on_outcome(core::Instant at, sim::ClientId client, const Outcome& outcome) override;
@@ -95,6 +103,7 @@ class Promises : public sim::Watcher<AnyQueue, Client> {
     bool acked = false;
     bool nacked = false;
     bool may_be_nacked = false;  // that was asked for
+    bool may_be_acked = false;
   };
 
   enum class End : std::uint8_t { none, perhaps_done, done, dead, dropped };
@@ -108,6 +117,20 @@ class Promises : public sim::Watcher<AnyQueue, Client> {
     std::set<LeaseToken> tokens;    // under which it was handed out
     std::optional<HandOut> holder;  // or who held it last
     End end = End::none;
+    std::uint64_t lost_polls = 0;  // lost_polls_ before its last known attempt was requested
+    // Request numbers, or 0.
+    std::uint64_t delivered_after = 0;  // the last request before its last delivery
+    std::uint64_t listed_by = 0;        // the last listing that showed it as a dead letter
+    std::uint64_t operated_by = 0;      // the last retry or drop
+    std::uint64_t settled_in = 0;       // the incarnation that last listed, retried or dropped it
+    std::uint32_t retries = 0;          // requested, and neither rejected nor seen to take effect
+    bool may_be_dropped = false;        // a drop got no reply
+  };
+
+  /// A task that must be available once `most` has passed.
+  struct Backoff {
+    core::Instant since;
+    core::Duration most{0};
   };
 
   /// A request that is not answered yet.
@@ -116,6 +139,11 @@ class Promises : public sim::Watcher<AnyQueue, Client> {
     core::Now seen;
     std::vector<TaskId>
         held;  // of the tasks that it is about, those that were held under its lease
+    std::map<TaskId, core::Instant> valid_until = {};  // of those, the ones that were surely held
+    std::uint64_t number = 0;                          // 1, 2, 3, ... in order of arrival
+    std::uint64_t lost_polls = 0;                      // lost_polls_ on arrival
+    bool outlived_session = false;                     // another session closed while it waited
+    bool names_dead_letter = false;                    // its task was surely a dead letter
   };
 
   void found(std::string_view checker, std::optional<TaskId> about, std::string what);
@@ -135,16 +163,33 @@ class Promises : public sim::Watcher<AnyQueue, Client> {
   void see_done(const Asked& asked, const Holding& held);
   HandOut* see_used(const Asked& asked, const Holding& held);
   void see_extended(const core::Now& now, const Asked& asked, const Extend& command);
-  void see_dead(const TaskInfo& letter);
+  void see_nacked(const core::Now& now, const Asked& asked, const Holding& held);
+  void see_dead(const Asked& asked, const TaskInfo& letter);
   Task& hear_of(TaskId id, const std::string& queue, const core::Bytes& payload);
   Task* find(TaskId id);
 
+  // reply_rules.cpp
+  void violated(Promise promise, TaskId about, std::uint64_t since, std::string what);
+  void check_rejections(const core::Now& now, const Asked& asked, const Result& result);
+  void check_attempts(TaskId id, const Task& task, std::uint32_t attempts, std::uint32_t seen_now);
+  void check_dead_letter(const Task& task, const TaskInfo& letter);
+  void check_empty_poll(const Asked& asked, const Lease& command);
+  void check_listing(const Asked& asked, const ListDead& command, const DeadLetters& letters);
+  void check_unanswered(const core::Input<Protocol>& input, const core::Ready<Protocol>& ready,
+                        Cores cores);
+  void see_operator_request(Asked& asked);
+  void see_operator_reply(const core::Now& now, const Asked& asked, const Result& result);
+  std::uint64_t pending_polls() const;
+  static bool is_surely_dead(const Task& task);
+  static void reset_attempts(Task& task);
+
   std::uint32_t max_attempts_of(const Task& task) const;
   bool has_come_to_its_end(const Task& task) const;
-  core::Duration least_pause(std::uint32_t attempts) const;
+  std::chrono::milliseconds full_pause(std::uint32_t attempts) const;
   bool judges(Promise promise) const { return static_cast<std::uint32_t>(promise) < judged_; }
 
   std::uint32_t judged_;  // so many of the promises
+  Vantage vantage_;
   Config config_;
   std::vector<sim::Finding> noted_;  // of each promise the first
 
@@ -154,6 +199,12 @@ class Promises : public sim::Watcher<AnyQueue, Client> {
   std::size_t replies_seen_ = 0;   // of this turn
   std::uint64_t incarnation_ = 0;  // of the broker that runs now
   core::Now last_;                 // of the last step
+
+  std::uint64_t requests_ = 0;
+  std::uint64_t lost_polls_ = 0;  // lease requests without a reply; each may have used an attempt
+  std::map<TaskId, Backoff> backoffs_;            // of tasks that no lost poll can have taken
+  std::map<core::Lane, core::WriteSeq> writing_;  // the last write, until it is durable
+  bool has_room_ = true;                          // on the disk
 
   std::set<std::pair<sim::ClientId, std::uint64_t>> fresh_;  // of the liveness phase, to be stored
 };

@@ -32,6 +32,7 @@ sim::Program Definition::simulator(std::uint32_t checked, std::string flags) {
     // Without a rule, the explanation quotes the promise.
     if (std::ranges::count(all_promises, finding.checker, &sim::Promise::name) > 0)
       account.rule.clear();
+    sim::cite_rule(rule_texts(), finding, account);
     return account;
   };
   return program;

@@ -300,7 +300,7 @@ void TaskStory::see_letters(core::Instant at, const Call& call, const DeadLetter
 }
 
 std::string TaskStory::see_done(const Call& call) {
-  if (std::holds_alternative<RetryDead>(call.command)) told_dead_ = false;
+  told_dead_ = false;  // after a retry or a drop, being listed is news again
   const Extend* extend = std::get_if<Extend>(&call.command);
   if (extend == nullptr) {
     holder_.reset();  // whichever lease was named: nobody has the task now

@@ -24,7 +24,8 @@ AnyOptions with_broker_defaults(AnyOptions options) {
 /// when a client receives it. That only widens the interval in which the broker may have acted.
 class ClientChecker final : public torture::Checker<ClientProtocol> {
  public:
-  explicit ClientChecker(const AnyOptions& options) : promises_(with_broker_defaults(options)) {
+  explicit ClientChecker(const AnyOptions& options)
+      : promises_(with_broker_defaults(options), Vantage::clients) {
     step({}, core::Start<Protocol>{{}, 1});
   }
 

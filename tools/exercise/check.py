@@ -7,6 +7,7 @@ import build
 import commands
 import crashes
 import mine
+import progress
 from answers import BUILD, Answer
 from exercises import Exercise
 
@@ -38,7 +39,8 @@ def try_answer(exercise: Exercise) -> int:
         tests = try_tests([str(BUILD / own), "test"], answer, "your own tests")
     if tests.crashed or (exercise.step and not tests.good):  # they already explain the mistake, and much sooner
         return NOT_KEPT
-    verdict = run_seeds(answer, tests.good)
+    with progress.showing("simulating"):
+        verdict = run_seeds(answer, tests.good)
     if verdict.crashed:
         places = crashes.places(verdict.errors, answer.folder)
         print(f"The simulator ended early: {verdict.crashed}", *places, sep="\n")
@@ -116,7 +118,8 @@ def tell_promises(verdict: build.Verdict) -> None:
 def explain_first(verdict: build.Verdict, simulator: list[str], exercise: Exercise) -> None:
     run = min(verdict.first.values(), key=lambda one: int(one["seed"]))
     replay = build.replay_command(simulator, len(exercise.solution.keeps), run["seed"])
-    explanation = "" if run["checker"] == "hang" else build.explain(replay)
+    with progress.showing(f"shrinking seed {run['seed']}"):
+        explanation = "" if run["checker"] == "hang" else build.explain(replay)
     print("\n" + (explanation or f"broken: {run['checker']}: {run['what']}"))
     if run["checker"] in DEATHS:
         for place in crashes.places(crashes.native_stack(replay), commands.MINE / exercise.name):

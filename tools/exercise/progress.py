@@ -1,10 +1,12 @@
-"""What a build shows while it runs: how far it is."""
+"""Shows the progress of a build or a simulation."""
 
 import re
 import subprocess
 import sys
 import threading
 import time
+from collections.abc import Iterator
+from contextlib import contextmanager
 from pathlib import Path
 
 
@@ -16,24 +18,35 @@ def run(command: list, directory: Path, usual: int) -> tuple[int, str]:
     """Runs a build by Ninja that takes `usual` steps when only what is new is built. Gives its exit
     status, and all that it said."""
     words = []
-    shown = Shown(usual)
-    ended = threading.Event()
-
-    def tick() -> None:
-        while not ended.wait(1):
-            shown.tick()
-
-    threading.Thread(target=tick, daemon=True).start()
-    with subprocess.Popen(
+    with showing(usual=usual) as shown, subprocess.Popen(
         command, cwd=directory, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True,
         errors="replace",
     ) as running:
         for line in running.stdout:
             words.append(line)
             shown.take(line)
-    ended.set()
-    shown.end()
     return running.returncode, "".join(words)
+
+
+@contextmanager
+def showing(step: str = "", usual: int = 0) -> Iterator["Shown"]:
+    """On a terminal, shows `step` and the elapsed seconds until the block ends."""
+    shown = Shown(usual, sys.stderr)
+    shown.step = step
+    ended = threading.Event()
+
+    def tick() -> None:
+        while not ended.wait(1):
+            shown.tick()
+
+    ticker = threading.Thread(target=tick, daemon=True)
+    ticker.start()
+    try:
+        yield shown
+    finally:
+        ended.set()
+        ticker.join()
+        shown.end()
 
 
 class Shown:

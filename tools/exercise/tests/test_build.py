@@ -185,6 +185,13 @@ class Shown(TestCase):
         shown.tick()
         self.assertIn("step 0 of 6 ... 17 s", out.getvalue())
 
+    def test_other_work_is_shown_until_it_ends(self):
+        out = io.StringIO()
+        out.isatty = lambda: True
+        with mock.patch("sys.stderr", out), progress.showing("simulating") as shown:
+            shown.tick()
+        self.assertRegex(out.getvalue(), r"simulating \.\.\. \d+ s\r\033\[K$")
+
     def test_who_is_in_the_way_is_told(self):
         out = io.StringIO()
         progress.Shown(6, out).take("Waiting for another ./lab (pid 7) to finish.\n")

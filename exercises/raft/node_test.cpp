@@ -346,6 +346,13 @@ TEST_F(Step5, RemembersItsVote) {
   restart();
   REQUIRE(!ask_vote(3, {{1}, 0, {0}}).granted,
           "The node voted for node 2, restarted, and voted for node 3 in the same term.");
+  append({{1}, 0, {0}, {entry(1, "a")}, 0});
+  ask_vote(4, {{2}, 0, {0}});  // denied, because its log is behind
+  ask_vote(2, {{2}, 1, {1}});
+  restart();
+  REQUIRE(!ask_vote(3, {{2}, 1, {1}}).granted,
+          "The node was already in term 2 when it voted for node 2. After a restart, it voted for\n"
+          "node 3 too. Save every vote, even if the term has not changed.");
 }
 
 TEST_F(Step5, RemembersVotingForItself) {

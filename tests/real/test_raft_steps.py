@@ -39,6 +39,7 @@ MISTAKES = [
     ("IgnoresAcknowledgmentsFromAnEarlierTerm", "self.match_index[peer] = 0", "self.match_index.setdefault(peer, 0)"),
     ("RemembersItsTerm", f"{SAVE}\n\n    def on_timeout", "\n    def on_timeout"),
     ("RemembersItsVote", f"if granted:\n            {SAVE}", ""),
+    ("RemembersItsVote", f"if granted:\n            {SAVE}", f"if granted and len(self.log) == 1: {SAVE}"),
     ("RemembersVotingForItself", f"{SAVE}\n\n    def on_request_vote", "\n    def on_request_vote"),
     ("RemembersItsLog", "self.log = saved.log", ""),
     ("ALeaderSavesItsOwnEntries", "self.save_log(", 'if self.role != "leader": self.save_log('),

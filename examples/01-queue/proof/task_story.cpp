@@ -155,6 +155,9 @@ void TaskStory::see_input(core::Instant at, const core::Input<Protocol>& input) 
 
 void TaskStory::see_node_down(core::Instant at) {
   pass(at);
+  for (Line& line : lines_) {
+    if (line.when == If::armed) line.when = If::detail;
+  }
   lines_.push_back({at, "the broker crashes", If::to_the_end});
 }
 
@@ -369,15 +372,22 @@ void TaskStory::see_fault(core::Instant at, const sim::Line& line) {
 /// Other faults show in their effects, such as a crash or a lost connection.
 void TaskStory::see_disk_fault(core::Instant at, const sim::Action& action) {
   const auto* crash = std::get_if<sim::Crash>(&action);
-  if (crash != nullptr && crash->power) {
-    detail(at, crash->at_sync ? "the power will fail during the broker's next fsync"
-                              : "the power fails");
+  const auto arm = [&](const std::string& words) {
+    const auto is_same = [&](const Line& line) {
+      return line.when == If::armed && line.words == words;
+    };
+    if (std::ranges::none_of(lines_, is_same)) lines_.push_back({at, words, If::armed});
+  };
+  if (crash != nullptr && crash->power && crash->at_sync) {
+    arm("the power will fail during the broker's next fsync");
+  } else if (crash != nullptr && crash->power) {
+    detail(at, "the power fails");
   } else if (std::holds_alternative<sim::HalfDone>(action)) {
-    detail(at, "the power will fail just after the broker next renames or removes a file");
+    arm("the power will fail just after the broker next renames or removes a file");
   } else if (std::holds_alternative<sim::BitFlip>(action)) {
     detail(at, "the power fails, and a bit flips on the broker's disk");
   } else if (std::holds_alternative<sim::SyncError>(action)) {
-    detail(at, "the broker's next fsync will return an error");
+    arm("the broker's next fsync will return an error");
   } else if (const auto* full = std::get_if<sim::DiskFull>(&action)) {
     detail(at, "the broker's disk is full for " + seconds(full->lasts));
   } else if (const auto* slow = std::get_if<sim::SlowDisk>(&action)) {
@@ -405,6 +415,7 @@ std::vector<TaskStory::Line> TaskStory::selected(bool with_details) const {
   std::vector<Line> told;
   std::ranges::copy_if(lines_, std::back_inserter(told), [&](const Line& line) {
     if (line.when == If::same_bytes) return std::ranges::any_of(line.payloads, is_its_payload);
+    if (line.when == If::armed) return false;
     return with_details ||
            (line.when != If::logged && line.when != If::detail && line.when != If::snapshot);
   });

@@ -70,6 +70,7 @@ class TaskStory {
     logged,      // only in an explanation: a record about the task
     detail,      // only in an explanation: another event at the broker
     snapshot,    // a detail that the next snapshot replaces, unless the broker restarts first
+    armed,       // a fault that is waiting for a disk operation; a detail if a crash follows
   };
 
   struct Line {

@@ -367,6 +367,17 @@ TEST(TaskStory, TheBrokersSideIsOnlyInExplanations) {
                                 "4.000 s  the broker replies to worker-1: done"}));
 }
 
+TEST(TaskStory, AnArmedFaultIsShownOnceAndOnlyBeforeACrash) {
+  Told run(std::nullopt);
+  for (const auto time : {1s, 2s}) run.story().see_fault(at(time), {{}, 0, sim::HalfDone{}});
+  run.story().see_node_down(at(3s));
+  run.story().see_fault(at(4s), {{}, 0, sim::HalfDone{}});
+  EXPECT_EQ(
+      run.story().explanation(),
+      (Lines{"1.000 s  the power will fail just after the broker next renames or removes a file",
+             "3.000 s  the broker crashes"}));
+}
+
 TEST(TaskStory, WithoutATaskAnExplanationCoversEveryRequest) {
   Told run(std::nullopt);
   run.story().see_input(at(0s), core::Start<Protocol>{});

@@ -22,6 +22,9 @@ namespace disk {
 namespace {
 
 constexpr std::size_t max_open_files = 32;
+/// Linux caches a large write in one large folio, and walks all of its blocks whenever part of it is
+/// synced later. Segments are zero-filled and then synced a sector at a time.
+constexpr std::size_t max_write_bytes = 32 << 10;
 constexpr mode_t new_file_mode = 0644;
 
 IoErrorKind kind_of(int code) {
@@ -266,7 +269,8 @@ IoResult<void> PosixFileSystem::write(std::string_view name, std::uint64_t offse
   std::size_t done = 0;
   while (done < data.size()) {
     const auto put = retry([&] {
-      return ::pwrite((*open)->descriptor, data.data() + done, data.size() - done,
+      return ::pwrite((*open)->descriptor, data.data() + done,
+                      std::min(data.size() - done, max_write_bytes),
                       static_cast<off_t>(offset + done));
     });
     if (put == -1) return failure("write", name);

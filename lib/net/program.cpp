@@ -97,7 +97,9 @@ void start_log() {
   spdlog::set_default_logger(std::move(logger));
 }
 
-void log_info(std::string_view line) { spdlog::info("{}", line); }
+void log_info(std::string_view line) {
+  spdlog::default_logger_raw()->log(spdlog::level::info, line);
+}
 void log_warning(std::string_view line) { spdlog::warn("{}", line); }
 void log_error(std::string_view line) { spdlog::error("{}", line); }
 

@@ -48,7 +48,11 @@ class TreeBuilder {
   bool on_document_begin(error_code&) { return true; }
   bool on_document_end(error_code&) { return true; }
 
-  bool on_object_begin(error_code&) { return open(JsonObject{}); }
+  bool on_object_begin(error_code&) {
+    JsonObject object;
+    object.reserve(4);
+    return open(std::move(object));
+  }
   bool on_object_end(std::size_t, error_code& error) {
     if (auto repeated = repeated_name(std::get<JsonObject>(open_.back().value.held))) {
       repeated_ = std::move(repeated);
@@ -98,12 +102,12 @@ class TreeBuilder {
   const std::optional<std::string>& repeated() const { return repeated_; }
 
  private:
-  static std::optional<std::string> repeated_name(const JsonObject& object) {
-    std::vector<std::string_view> names;
-    for (const JsonMember& member : object) names.push_back(member.name);
-    std::ranges::sort(names);
-    const auto twice = std::ranges::adjacent_find(names);
-    if (twice == names.end()) return std::nullopt;
+  std::optional<std::string> repeated_name(const JsonObject& object) {
+    names_.clear();
+    for (const JsonMember& member : object) names_.push_back(member.name);
+    std::ranges::sort(names_);
+    const auto twice = std::ranges::adjacent_find(names_);
+    if (twice == names_.end()) return std::nullopt;
     return std::string(*twice);
   }
 
@@ -145,6 +149,7 @@ class TreeBuilder {
   std::string key_;               // the name of the member to come
   std::string text_;              // of a key, a string or a number, so far
   std::optional<std::string> repeated_;
+  std::vector<std::string_view> names_;  // repeated_name() reuses its memory
 };
 
 Error syntax_error(const error_code& error, const TreeBuilder& builder, std::uint64_t at) {

@@ -1,6 +1,7 @@
 #include "wire/json_write.hpp"
 
 #include "wire/base64.hpp"
+#include "wire/json_string.hpp"
 #include "wire/to_json.hpp"
 #include "wire/utf8.hpp"
 
@@ -10,7 +11,9 @@ namespace {
 void append_quoted(std::string& out, std::string_view text, bool readable) {
   constexpr std::string_view hex = "0123456789abcdef";
   out.push_back('"');
-  for (const char c : text) {
+  const std::size_t plain = readable ? unescaped_prefix(text) : 0;
+  out.append(text.substr(0, plain));
+  for (const char c : text.substr(plain)) {
     const auto code = static_cast<unsigned char>(c);
     if (c == '"' || c == '\\') {
       (out += '\\') += c;
@@ -27,8 +30,12 @@ void append_quoted(std::string& out, std::string_view text, bool readable) {
 
 std::string json_quoted(std::string_view text) {
   std::string out;
-  append_quoted(out, text, is_utf8(text));
+  append_json_quoted(out, text);
   return out;
+}
+
+void append_json_quoted(std::string& out, std::string_view text) {
+  append_quoted(out, text, is_utf8(text));
 }
 
 void JsonWriter::before_value() {

@@ -33,5 +33,6 @@ std::string to_json(const T& value) {
 
 /// `text` between quotes as JSON writes it. What is not UTF-8 comes out as question marks.
 std::string json_quoted(std::string_view text);
+void append_json_quoted(std::string& out, std::string_view text);
 
 }  // namespace wire

@@ -1,11 +1,13 @@
 #include "json_slices.hpp"
 
+#include "wire/json_string.hpp"
 #include "wire/utf8.hpp"
 
 namespace queue {
 
 namespace {
 
+bool is_space(char c) { return c == ' ' || c == '\t' || c == '\n' || c == '\r'; }
 bool is_digit(char c) { return c >= '0' && c <= '9'; }
 bool is_hex(char c) { return is_digit(c) || (c >= 'a' && c <= 'f') || (c >= 'A' && c <= 'F'); }
 
@@ -21,7 +23,7 @@ class Scanner {
   std::string_view from(std::size_t start) const { return text_.substr(start, at_ - start); }
 
   void space() {
-    while (!at_end() && std::string_view(" \t\n\r").contains(text_[at_])) ++at_;
+    while (!at_end() && is_space(text_[at_])) ++at_;
   }
 
   bool take(char wanted) {
@@ -52,14 +54,11 @@ class Scanner {
 
   bool string() {
     if (!take('"')) return false;
-    while (!at_end()) {
-      const char c = text_[at_];
-      if (static_cast<unsigned char>(c) < 0x20) return false;
-      ++at_;
-      if (c == '"') return true;
-      if (c == '\\' && !escape()) return false;
+    while (true) {
+      at_ += wire::unescaped_prefix(text_.substr(at_));
+      if (take('"')) return true;
+      if (!take('\\') || !escape()) return false;
     }
-    return false;
   }
 
  private:

@@ -9,7 +9,12 @@ namespace queue {
 
 namespace {
 
-std::string about(TaskId task) { return "task " + std::to_string(task.value) + "  "; }
+std::string about(TaskId task) {
+  std::string line;
+  line.reserve(64);  // for the rest of it, too
+  line.append("task ").append(std::to_string(task.value)).append("  ");
+  return line;
+}
 
 /// "1.5 s".
 std::string seconds(std::uint32_t ms) {

@@ -19,6 +19,11 @@ using Error = boost::system::error_code;
 
 namespace {
 
+/// A turn writes to this many connections, or to all if one has more than `max_deferred_bytes`
+/// queued. Otherwise input could outrun output without any client being reported as slow.
+constexpr std::size_t writes_per_turn = 256;
+constexpr std::size_t max_deferred_bytes = 16 << 10;
+
 /// The first byte of a frame that holds a whole message (RFC 6455, section 5.2).
 enum class Opening : unsigned char { text = 0x81, binary = 0x82, ping = 0x89 };
 
@@ -153,6 +158,7 @@ void WebSocket::send(std::string_view frame) {
   if (is_ending_ || is_closed_ || !stream_.is_open()) return;
   if (!frame.starts_with(static_cast<char>(Opening::ping))) ++all_.metrics_.web_socket_sent;
   writer().queue() += frame;
+  if (writer().queue().size() > max_deferred_bytes) all_.has_long_queue_ = true;
   will_write();
 }
 
@@ -222,13 +228,13 @@ void WebSocket::drop() {
   Error ignored;
   stream_.next_layer().socket().close(ignored);
   all_.driver_.on_closed(id_);
-  all_.sockets_.erase(id_);
+  all_.sockets_.erase(id_.value);
 }
 
 /// A client that takes what it is sent, however slowly, is not silent.
 void WebSocket::check_deadline(SteadyTime now) {
   if (writer().stuck(now, limits_.write_timeout_ms)) return drop();
-  if (!writer().empty()) quiet_since_ = now;
+  if (writer().writing()) quiet_since_ = now;
   const auto is_quiet_for = [&](std::uint32_t limit_ms) {
     return now - quiet_since_ > std::chrono::milliseconds(limit_ms);
   };
@@ -253,37 +259,37 @@ WebSockets::WebSockets(const SocketLimits& limits, Driver& driver, Metrics& metr
 void WebSockets::open(tcp::socket socket, core::SessionId session, const HttpRequest& request,
                       std::string_view subprotocol) {
   const auto opened = std::make_shared<WebSocket>(std::move(socket), session, false, *this);
-  sockets_.emplace(session, opened);
+  sockets_.emplace(session.value, opened);
   opened->accept(request, subprotocol);
 }
 
 void WebSockets::open_echo(tcp::socket socket, core::SessionId session,
                            const HttpRequest& request) {
   const auto opened = std::make_shared<WebSocket>(std::move(socket), session, true, *this);
-  sockets_.emplace(session, opened);
+  sockets_.emplace(session.value, opened);
   opened->accept(request, {});
 }
 
 void WebSockets::send(const Outbox::Text& text) {
   const std::string frame = frame_of(Opening::text, text.text);
   for (const core::SessionId session : text.sessions) {
-    const auto found = sockets_.find(session);
+    const auto found = sockets_.find(session.value);
     if (found != sockets_.end()) found->second->send(frame);
   }
 }
 
 /// Writing may end in a close: the list may grow while it is walked.
 void WebSockets::flush() {
-  // NOLINTNEXTLINE(modernize-loop-convert): for that reason
-  for (std::size_t i = 0; i < dirty_.size(); ++i) {
-    const auto socket = dirty_[i];
+  const std::size_t most = std::exchange(has_long_queue_, false) ? SIZE_MAX : writes_per_turn;
+  for (std::size_t i = 0; i < most && !dirty_.empty(); ++i) {
+    const auto socket = std::move(dirty_.front());
+    dirty_.pop_front();
     socket->flush();
   }
-  dirty_.clear();
 }
 
 void WebSockets::close(core::SessionId session) {
-  const auto found = sockets_.find(session);
+  const auto found = sockets_.find(session.value);
   if (found == sockets_.end()) return;
   found->second->close(websocket::close_code::try_again_later,
                        "The connection fell behind, timed out or was reset. Reconnect to resume.");

@@ -5,11 +5,11 @@
 #include <boost/asio/ip/tcp.hpp>
 #include <cstddef>
 #include <cstdint>
+#include <deque>
 #include <functional>
-#include <map>
 #include <memory>
 #include <string_view>
-#include <vector>
+#include <unordered_map>
 
 #include "core/ids.hpp"
 #include "net/clocks.hpp"
@@ -37,8 +37,10 @@ class WebSockets {
 
   /// Made a frame once, whoever gets it.
   void send(const Outbox::Text& text);
-  /// Writes what was sent: once for each connection.
+  /// Writes what was sent, once for each connection. With many connections it leaves some for the
+  /// next calls, so that what is sent meanwhile shares their write.
   void flush();
+  bool has_unwritten() const { return !dirty_.empty(); }
   /// Ends a connection that the core has no more use for. Nothing, if it is none of these.
   void close(core::SessionId session);
   /// Ends all of them, with a reason.
@@ -67,8 +69,9 @@ class WebSockets {
   Driver& driver_;
   Metrics& metrics_;
   std::function<bool()> takes_texts_;
-  std::map<core::SessionId, std::shared_ptr<WebSocket>> sockets_;
-  std::vector<std::shared_ptr<WebSocket>> dirty_;  // with something to write
+  std::unordered_map<std::uint64_t, std::shared_ptr<WebSocket>> sockets_;  // by session ID
+  std::deque<std::shared_ptr<WebSocket>> dirty_;  // with something to write, the oldest first
+  bool has_long_queue_ = false;                   // so the next flush() leaves nothing
 };
 
 }  // namespace net

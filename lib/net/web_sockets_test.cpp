@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include <algorithm>
+#include <deque>
 #include <ostream>
 #include <string>
 #include <string_view>
@@ -214,6 +215,73 @@ TEST(WebSockets, EndWhenNobodyAnswersAPing) {
   }
   EXPECT_EQ(dead.next(), "ping ");
   EXPECT_EQ(dead.next(), "gone");
+}
+
+/// More connections than one turn writes to. The test plays the part of the loop.
+class ManyWebSockets : public testing::Test {
+ protected:
+  static constexpr std::uint64_t count = 300;
+
+  ManyWebSockets() {
+    namespace ip = boost::asio::ip;
+    ip::tcp::acceptor acceptor(io_, {ip::address_v4::loopback(), 0});
+    HttpRequest request;
+    request.headers = {{"Host", "localhost"},
+                       {"Upgrade", "websocket"},
+                       {"Sec-WebSocket-Version", "13"},
+                       {"Sec-WebSocket-Key", "dGhlIHNhbXBsZSBub25jZQ=="}};
+    for (std::uint64_t id = 1; id <= count; ++id) {
+      RawSocket& client = clients_.emplace_back(acceptor.local_endpoint().port());
+      ip::tcp::socket accepted = acceptor.accept();
+      accepted.non_blocking(true);
+      sockets_.open(std::move(accepted), everyone_.emplace_back(core::SessionId{id}), request, {});
+      io_.poll();
+      sockets_.flush();
+      client.read_to("\r\n\r\n");
+    }
+    metrics_.socket_writes = 0;
+  }
+  ~ManyWebSockets() override { sockets_.drop_all(); }
+
+  void flush_all() {
+    while (sockets_.has_unwritten()) sockets_.flush();
+  }
+
+  boost::asio::io_context io_{1};
+  SocketLimits limits_;
+  Metrics metrics_;
+  CoreDriver<toy::Toy, toy::Api> driver_{toy::Toy({}, 1), {}, {}, {}};
+  WebSockets sockets_{limits_, driver_, metrics_, [] { return true; }};
+  std::deque<RawSocket> clients_;
+  std::vector<core::SessionId> everyone_;
+};
+
+TEST_F(ManyWebSockets, ShareAWriteWithWhatIsSentDuringABroadcast) {
+  sockets_.send({everyone_, "a"});
+  sockets_.flush();
+  const std::uint64_t written = metrics_.socket_writes;
+  EXPECT_LT(written, count);
+  sockets_.send({everyone_, "b"});
+  flush_all();
+  EXPECT_EQ(metrics_.socket_writes, written + count);
+  for (RawSocket& client : clients_) EXPECT_EQ(client.read(6), "\201\001a\201\001b");
+}
+
+TEST_F(ManyWebSockets, AreAllWrittenAtOnceWhenAQueueIsLong) {
+  sockets_.send({everyone_, "a"});
+  sockets_.send({{everyone_.back()}, std::string(20'000, 'x')});
+  sockets_.flush();
+  EXPECT_EQ(metrics_.socket_writes, count);
+}
+
+TEST_F(ManyWebSockets, ArePingedEvenWhileTheirWriteIsDeferred) {
+  sockets_.send({everyone_, "a"});
+  sockets_.check_deadlines(std::chrono::steady_clock::now() +
+                           std::chrono::milliseconds(limits_.silence_ms / 2 + 1));
+  flush_all();
+  sockets_.send({everyone_, "b"});
+  flush_all();
+  EXPECT_EQ(clients_.back().read(5), "\201\001a\211\000"s);
 }
 
 TEST(WebSockets, SendBackWhatTheyGetWhereTheLabWantsIt) {

@@ -32,6 +32,7 @@ lab_test(
   net_test
   SOURCES address_test.cpp
           backoff_test.cpp
+          busy_wait_test.cpp
           client_test.cpp
           http_session_test.cpp
           lab_socket_test.cpp

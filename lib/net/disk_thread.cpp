@@ -1,5 +1,6 @@
 #include "net/disk_thread.hpp"
 
+#include <algorithm>
 #include <iterator>
 #include <utility>
 
@@ -20,10 +21,11 @@ std::uint64_t size_of(const disk::RawWrite& write) {
   return bytes;
 }
 
-DiskThread::DiskThread(disk::Store store, std::chrono::milliseconds full_disk_retry,
+DiskThread::DiskThread(disk::Store store, std::chrono::milliseconds full_disk_retry, bool gathers,
                        std::function<void()> wake)
     : store_(std::move(store)),
       full_disk_retry_(full_disk_retry),
+      gathers_(gathers),
       wake_(std::move(wake)),
       thread_([this] { run(); }) {}
 
@@ -42,6 +44,7 @@ void DiskThread::submit(std::vector<disk::RawWrite>&& writes, std::vector<core::
     const std::lock_guard lock(mutex_);
     move_to_end(std::move(writes), submitted_.writes);
     move_to_end(std::move(loads), submitted_.loads);
+    waiting_writes_ = submitted_.writes.size();
   }
   changed_.notify_one();
 }
@@ -69,6 +72,7 @@ std::optional<DiskThread::Work> DiskThread::wait_for_work() {
     changed_.wait(lock, has_news);
   }
   if (stopping_ && (failed_ || !has_work())) return std::nullopt;
+  waiting_writes_ = 0;
   return std::exchange(submitted_, {});
 }
 
@@ -83,17 +87,31 @@ void DiskThread::carry_out(Work work) {
     done.writes = work.writes.size();
     for (const disk::RawWrite& write : work.writes) done.bytes += size_of(write);
     for (disk::RawWrite& write : work.writes) commit_.add(std::move(write));
+    const SteadyTime start = std::chrono::steady_clock::now();
     disk::Result<void> started = commit_.start(store_);
     if (!started) return fail(std::move(started).error());
     disk::Result<std::vector<core::Persisted>> persisted = commit_.finish(store_);
     if (!persisted) return fail(std::move(persisted).error());
     done.persisted = std::move(*persisted);
     done.syncs = 1;
+    done.sync_time = std::chrono::steady_clock::now() - start;
   }
   for (const core::Load& load : work.loads) {
     done.loaded.push_back({load.load, store_.read(load.lane, load.first, load.last)});
   }
+  const std::uint64_t expected = waiting_writes_ + done.writes;
+  const std::chrono::nanoseconds sync_time = done.sync_time;
   publish(std::move(done));
+  if (gathers_) gather(expected, sync_time);
+}
+
+/// The clients that were just acknowledged are about to send their next writes. If the next sync
+/// started without them, clients would form two groups, each waiting for the other's sync as well
+/// as its own. Waiting longer than a sync takes would cost more than it saves.
+void DiskThread::gather(std::uint64_t expected, std::chrono::nanoseconds sync_time) {
+  const auto limit = std::min<std::chrono::nanoseconds>(sync_time, max_busy_wait);
+  busy_wait_.until(std::chrono::steady_clock::now() + limit,
+                   [&] { return waiting_writes_ >= expected; });
 }
 
 /// Sets space aside, a piece at a time, so that no write has to wait long for it.
@@ -127,6 +145,7 @@ void DiskThread::publish(DiskDone done) {
     if (done.room) done_.room = done.room;
     if (done.failed) done_.failed = std::move(done.failed);
     done_.syncs += done.syncs;
+    if (done.syncs > 0) done_.sync_time = done.sync_time;
     done_.writes += done.writes;
     done_.bytes += done.bytes;
     wake = !std::exchange(done_is_new_, true);

@@ -2,6 +2,7 @@
 // durable comes out, once per sync.
 #pragma once
 
+#include <atomic>
 #include <chrono>
 #include <condition_variable>
 #include <functional>
@@ -12,6 +13,7 @@
 #include "core/contract.hpp"
 #include "disk/group_commit.hpp"
 #include "disk/store.hpp"
+#include "net/busy_wait.hpp"
 #include "net/clocks.hpp"
 #include "net/driver.hpp"
 
@@ -20,8 +22,9 @@ namespace net {
 class DiskThread {
  public:
   /// A full disk is asked every `full_disk_retry` whether it has room. `wake` is called on the
-  /// disk's thread when collect() has something new; once until it is called.
-  DiskThread(disk::Store store, std::chrono::milliseconds full_disk_retry,
+  /// disk's thread when collect() has something new; once until it is called. With `gathers`, a
+  /// sync waits briefly for as many writes as the previous one completed.
+  DiskThread(disk::Store store, std::chrono::milliseconds full_disk_retry, bool gathers,
              std::function<void()> wake);
   /// Carries out what was submitted, then stops.
   ~DiskThread();
@@ -44,6 +47,7 @@ class DiskThread {
   void run();
   std::optional<Work> wait_for_work();
   void carry_out(Work work);
+  void gather(std::uint64_t expected, std::chrono::nanoseconds sync_time);
   bool has_work() const;
   void prepare();
   void fail(disk::Error error);
@@ -54,8 +58,11 @@ class DiskThread {
   bool room_ = true;          // likewise: what was last said
   bool failed_ = false;       // likewise
   SteadyTime prepare_at_;     // likewise: when the disk may be asked for room
+  BusyWait<> busy_wait_;      // likewise
   const std::chrono::milliseconds full_disk_retry_;
+  const bool gathers_;
   std::function<void()> wake_;
+  std::atomic<std::uint64_t> waiting_writes_ = 0;  // in submitted_, readable without the lock
 
   std::mutex mutex_;  // guards what follows
   std::condition_variable changed_;

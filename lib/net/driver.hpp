@@ -3,6 +3,7 @@
 // socket.
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -33,8 +34,9 @@ struct DiskDone {
   std::optional<bool> room;           // when it changed
   std::optional<disk::Error> failed;  // nothing more will be done
   std::uint64_t syncs = 0;
-  std::uint64_t writes = 0;  // that are durable now
-  std::uint64_t bytes = 0;   // of those writes
+  std::uint64_t writes = 0;              // that are durable now
+  std::uint64_t bytes = 0;               // of those writes
+  std::chrono::nanoseconds sync_time{};  // of the last sync
 };
 
 /// What a turn wants done on the outside.

@@ -8,6 +8,7 @@
 #include <map>
 #include <utility>
 
+#include "net/busy_wait.hpp"
 #include "net/clocks.hpp"
 #include "net/disk_thread.hpp"
 #include "net/guard.hpp"
@@ -53,7 +54,8 @@ class Loop::Impl final : public HttpSink {
         lab_(io_, options.lab_limits, [this](std::string_view order) { return on_order(order); }) {
     if (!store) return;
     const std::chrono::milliseconds full_disk_retry(options.full_disk_retry_ms);
-    disk_.emplace(std::move(*store), full_disk_retry, [this] { boost::asio::post(io_, [] {}); });
+    disk_.emplace(std::move(*store), full_disk_retry, !options.peers,
+                  [this] { boost::asio::post(io_, [] {}); });
   }
 
   Impl(const Impl&) = delete;
@@ -115,6 +117,7 @@ class Loop::Impl final : public HttpSink {
   bool has_something_to_do() const {
     return driver_.has_inputs() || is_due(driver_.next_timeout());
   }
+  bool poll_after_write();
   void take_inputs();
   void turn();
   void carry_out();
@@ -150,7 +153,9 @@ class Loop::Impl final : public HttpSink {
   std::uint64_t writes_under_way_ = 0;
   std::uint64_t unsynced_bytes_ = 0;
   SteadyTime wrote_at_;
-  SteadyTime disk_busy_since_;  // without finishing a write
+  SteadyTime disk_busy_since_;            // without finishing a write
+  std::chrono::nanoseconds sync_time_{};  // of the last sync
+  BusyWait<> busy_wait_;
   bool is_disk_stalled_ = false;
   bool has_room_ = true;  // the disk
   Outbox outbox_;
@@ -184,13 +189,22 @@ std::expected<void, std::string> Loop::Impl::run() {
   return {};
 }
 
+/// Whether an event came. A fast sync and the requests that follow it come too soon for sleeping to
+/// pay off. A node with peers always sleeps, because they often need the same CPUs.
+bool Loop::Impl::poll_after_write() {
+  if (options_.peers || sync_time_ > max_busy_wait) return false;
+  return busy_wait_.until(std::max(wrote_at_, disk_busy_since_) + max_busy_wait,
+                          [this] { return io_.poll_one() > 0; });
+}
+
 /// After a short turn the peers work on the first requests while this node reads the next. A long
 /// one is better where its writes share a sync or its pushes a packet, and before a time-out, which
 /// an unread heartbeat may call off.
 void Loop::Impl::take_inputs() {
   const auto bytes = [this] { return request_bytes_ + peers_.bytes_received(); };
   const auto is_full = [&, limit = bytes() + turn_bytes] { return bytes() >= limit; };
-  if (take_what_is_there(io_, !has_something_to_do(), short_turn, is_full)) return;
+  const bool waits = !has_something_to_do() && !web_sockets_.has_unwritten() && !poll_after_write();
+  if (take_what_is_there(io_, waits, short_turn, is_full)) return;
   const bool is_writing = now() < wrote_at_ + std::chrono::milliseconds(100);
   const bool shares_work = is_writing || web_sockets_.size() > 0;
   if (!peers_.has_peers() || shares_work || is_due(driver_.next_timeout())) {
@@ -253,6 +267,7 @@ void Loop::Impl::collect_from_disk() {
   writes_under_way_ -= done.writes;
   if (done.writes > 0) {
     disk_busy_since_ = now();
+    sync_time_ = done.sync_time;
     is_disk_stalled_ = false;
   }
   const bool was_behind = is_disk_behind();
@@ -453,7 +468,7 @@ void Loop::Impl::answer_the_rest() {
   flush();
   const SteadyTime end_by = now() + std::chrono::milliseconds(options_.drain_ms);
   while (connections() > 0 && now() < end_by) {
-    io_.run_one_until(end_by);
+    if (!web_sockets_.has_unwritten()) io_.run_one_until(end_by);
     flush();
   }
   close_all();

@@ -50,12 +50,11 @@ class CoreTimer {
  public:
   explicit CoreTimer(boost::asio::io_context& io) : timer_(io) {}
 
-  /// To be called before the loop waits. Costs nothing while `at` stays the same.
+  /// To be called before the loop waits. Resetting a timer takes a system call, so one that is
+  /// set too early is left to expire; the loop then finds nothing due and calls this again.
   void arm(std::optional<core::Instant> at) {
-    if (at == armed_) return;
+    if (!at || at == armed_ || (armed_ && *armed_ < *at && !is_due(armed_))) return;
     armed_ = at;
-    timer_.cancel();
-    if (!at) return;
     timer_.expires_at(to_steady(*at));
     timer_.async_wait([this](boost::system::error_code error) {
       if (!error) armed_.reset();

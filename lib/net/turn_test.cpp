@@ -79,5 +79,18 @@ TEST(CoreTimer, EndsTheWaitWhenTheMomentComesAndOnlyForTheLastMomentNamed) {
   EXPECT_GE(read_clocks().mono, soon);
 }
 
+TEST(CoreTimer, ExpiresEarlyAndThenAgainWhenTheDeadlineIsPostponed) {
+  boost::asio::io_context io(1);
+  CoreTimer timer(io);
+  const auto now = read_clocks().mono;
+  timer.arm(now + std::chrono::milliseconds(5));
+  const core::Instant later = now + std::chrono::milliseconds(30);
+  while (!is_due(later)) {
+    timer.arm(later);
+    io.restart();
+    ASSERT_EQ(io.run_one(), 1U) << "no timer was set";
+  }
+}
+
 }  // namespace
 }  // namespace net

@@ -3,10 +3,12 @@ find_path(RABBITMQ_HEADERS amqp_tcp_socket.h)
 find_library(RABBITMQ rabbitmq)
 
 lab_program(bench_queue
-  SOURCES bench_queue.cpp measure.cpp report.cpp ours.cpp beanstalkd.cpp redis.cpp
+  SOURCES bench_queue.cpp measure.cpp report.cpp ours.cpp floor.cpp beanstalkd.cpp redis.cpp
   LINKS bench_rig)
-target_compile_definitions(bench_queue PRIVATE BROKER="$<TARGET_FILE:queue_broker>")
-add_dependencies(bench_queue queue_broker)
+lab_program(floor_server SOURCES floor_server.cpp LINKS bench_rig)
+target_compile_definitions(bench_queue PRIVATE
+  BROKER="$<TARGET_FILE:queue_broker>" FLOOR_SERVER="$<TARGET_FILE:floor_server>")
+add_dependencies(bench_queue queue_broker floor_server)
 if(RABBITMQ AND RABBITMQ_HEADERS)
   target_sources(bench_queue PRIVATE rabbitmq.cpp)
   target_link_libraries(bench_queue PRIVATE ${RABBITMQ})

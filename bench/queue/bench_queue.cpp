@@ -27,7 +27,7 @@ struct QueueAsked : bench::Asked {
 };
 
 struct Running {
-  std::string name;
+  bench::System system;
   std::unique_ptr<bench::Rival> rival;
 };
 
@@ -35,10 +35,11 @@ std::vector<Running> start(const std::vector<bench::System>& systems, const std:
                            const std::string& mode) {
   std::vector<Running> all;
   for (const bench::System& system : systems) {
+    if (mode != "durable" && !system.is_rival && system.name != bench::our_name) continue;
     std::fprintf(stderr, "%s: starting %s\n", mode.c_str(), system.name.c_str());
     const fs::path its_folder = fs::path(folder) / mode / system.name;
     fs::create_directories(its_folder);
-    all.push_back({system.name, system.start(system.program, {its_folder, mode == "durable"})});
+    all.push_back({system, system.start(system.program, {its_folder, mode == "durable"})});
   }
   return all;
 }
@@ -46,13 +47,15 @@ std::vector<Running> start(const std::vector<bench::System>& systems, const std:
 std::vector<bench::Row> measure_cell(const std::vector<Running>& all, const Cell& cell,
                                      const QueueAsked& asked) {
   std::vector<std::string> names;
-  for (const Running& one : all) names.push_back(one.name);
+  for (const Running& one : all) names.push_back(one.system.name);
   const bench::Amount amount{asked.jobs, cell.clients * cell.batch, asked.rounds};
-  return bench::measure_in_turn(bench::title(cell), names, amount,
-                                [&](std::size_t system, std::uint32_t jobs) {
-                                  const bench::Load load{jobs, cell.clients, cell.batch};
-                                  return bench::round_of(bench::measure(*all[system].rival, load));
-                                });
+  const auto round = [&](std::size_t index, std::uint32_t jobs) {
+    const bench::Load load{jobs * all[index].system.round_length, cell.clients, cell.batch};
+    return bench::round_of(bench::measure(*all[index].rival, load));
+  };
+  std::vector<bench::Row> rows = bench::measure_in_turn(bench::title(cell), names, amount, round);
+  for (std::size_t i = 0; i < rows.size(); ++i) rows[i].is_rival = all[i].system.is_rival;
+  return rows;
 }
 
 void run(const QueueAsked& asked) {

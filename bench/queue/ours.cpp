@@ -1,5 +1,9 @@
 // The course's broker, over HTTP. Its JSON is read without a library, as the others' answers are:
 // what the bench itself costs is to be alike.
+#include <fmt/format.h>
+
+#include <iterator>
+
 #include "rig/http.hpp"
 #include "rival.hpp"
 
@@ -19,13 +23,18 @@ std::string_view post(HttpConnection& connection, const std::string& path, std::
 
 class OurProducer : public Producer {
  public:
-  explicit OurProducer(std::uint16_t port) : connection_(port) {}
+  /// `number` makes its keys unique.
+  OurProducer(std::uint16_t port, bool sends_keys, std::uint64_t number)
+      : connection_(port), sends_keys_(sends_keys), number_(number) {}
 
   void put(const std::vector<std::string>& jobs) override {
     body_.clear();
     for (const std::string& job : jobs) {
       body_ += body_.empty() ? R"({"tasks":[{"payload":)" : R"(},{"payload":)";
       body_ += job;
+      if (!sends_keys_) continue;
+      fmt::format_to(std::back_inserter(body_), R"(,"idempotency_key":"{:016x}{:016x}")", number_,
+                     ++keys_);
     }
     body_ += "}]}";
     std::string_view body = body_;
@@ -38,6 +47,9 @@ class OurProducer : public Producer {
 
  private:
   HttpConnection connection_;
+  bool sends_keys_;
+  std::uint64_t number_;
+  std::uint64_t keys_ = 0;
   std::string body_;
 };
 
@@ -107,29 +119,39 @@ class OurWorker : public Worker {
 
 class Ours : public Rival {
  public:
-  Ours(const std::string& program, const Setting& setting) : port_(free_port()) {
+  Ours(const std::string& program, const Setting& setting, bool uses_keys)
+      : port_(free_port()), uses_keys_(uses_keys) {
     std::vector<std::string> command = {program, "--port", std::to_string(port_),
                                         "--max-queue-length", "10000000"};
     if (setting.durable) {
       command.insert(command.end(), {"--data-dir", setting.folder + "/broker"});
     }
+    if (uses_keys) command.insert(command.end(), {"--key-window-ms", "1000"});
     server_ = std::make_unique<Server>("broker", setting.folder, command);
     server_->wait_for(port_);
   }
 
-  std::unique_ptr<Producer> producer() override { return std::make_unique<OurProducer>(port_); }
+  std::unique_ptr<Producer> producer() override {
+    return std::make_unique<OurProducer>(port_, uses_keys_, ++producers_);
+  }
   std::unique_ptr<Worker> worker(std::uint32_t number, std::uint32_t batch) override {
     return std::make_unique<OurWorker>(port_, number, batch);
   }
 
  private:
   std::uint16_t port_;
+  bool uses_keys_;
+  std::uint64_t producers_ = 0;
 };
 
 }  // namespace
 
 std::unique_ptr<Rival> start_ours(const std::string& program, const Setting& setting) {
-  return std::make_unique<Ours>(program, setting);
+  return std::make_unique<Ours>(program, setting, false);
+}
+
+std::unique_ptr<Rival> start_keyed(const std::string& program, const Setting& setting) {
+  return std::make_unique<Ours>(program, setting, true);
 }
 
 }  // namespace bench

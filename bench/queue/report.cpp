@@ -33,7 +33,8 @@ void show_legend(int rounds) {
       "Medians of {} rounds, jobs/s with minimum and maximum. Times in microseconds:\n"
       "  put    from the call until the server acknowledges the batch\n"
       "  taken  from the call until a worker has the job, most of it time in the queue\n"
-      "  cpu    CPU time per job\n\n",
+      "  cpu    CPU time per job\n"
+      "keyed is ours with an idempotency key per job; floor is HTTP and syncs without a queue.\n\n",
       rounds);
 }
 
@@ -52,7 +53,7 @@ void show_aims(const Cell& cell, const Standing& standing) {
     show_aim(fmt::format("{:.0f} jobs/s", aim), standing.rate >= aim);
     if (!alone) show_aim("2.00 times the best rival", standing.ratio >= 2);
   }
-  if (cell.clients == 32 && cell.batch == 1 && !alone) {
+  if ((cell.clients == 1 || cell.clients == 32) && cell.batch == 1 && !alone) {
     show_aim("1.00 times the best rival", standing.ratio >= 1);
   }
 }

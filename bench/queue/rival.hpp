@@ -60,9 +60,13 @@ struct Setting {
 
 struct System : Listed {
   std::unique_ptr<Rival> (*start)(const std::string& program, const Setting& setting) = nullptr;
+  bool is_rival = true;            // otherwise one of our own, which only runs in durable mode
+  std::uint32_t round_length = 1;  // as a multiple of the usual
 };
 
 std::unique_ptr<Rival> start_ours(const std::string& program, const Setting& setting);
+std::unique_ptr<Rival> start_keyed(const std::string& program, const Setting& setting);
+std::unique_ptr<Rival> start_floor(const std::string& program, const Setting& setting);
 std::unique_ptr<Rival> start_beanstalkd(const std::string& program, const Setting& setting);
 std::unique_ptr<Rival> start_redis(const std::string& program, const Setting& setting);
 std::unique_ptr<Rival> start_rabbitmq(const std::string& program, const Setting& setting);
@@ -71,7 +75,9 @@ std::unique_ptr<Rival> start_rabbitmq(const std::string& program, const Setting&
 /// another user.
 inline std::vector<System> all_systems() {
   return {
-      {{our_name, BROKER, ""}, start_ours},
+      {{our_name, BROKER, ""}, start_ours, false},
+      {{"keyed", BROKER, ""}, start_keyed, false, 3},  // keys expire after one second
+      {{"floor", FLOOR_SERVER, ""}, start_floor, false},
       {{"beanstalkd", "/usr/bin/beanstalkd", "beanstalkd"}, start_beanstalkd},
       {{"redis", "/usr/bin/redis-server", "redis-server"}, start_redis},
 #ifdef WITH_RABBITMQ

@@ -6,7 +6,6 @@
 #include <cstdio>
 #include <fstream>
 
-#include "rig/systems.hpp"
 #include "rig/wrong.hpp"
 
 namespace bench {
@@ -22,16 +21,16 @@ std::vector<double> sorted(const Row& row, std::size_t column) {
 
 double median(const std::vector<double>& values) { return values[values.size() / 2]; }
 
-/// Of each round ours to the best of the others, in order; none if there are none.
-std::vector<double> ratios(const std::vector<Row>& rows) {
+/// Of `own` to the best rival in each round, sorted; none if there are no rivals.
+std::vector<double> ratios(const Row& own, const std::vector<Row>& rows) {
   std::vector<double> result;
-  if (rows.size() == 1) return result;
-  for (std::size_t round = 0; round < rows.front().rounds.size(); ++round) {
+  if (std::ranges::none_of(rows, &Row::is_rival)) return result;
+  for (std::size_t round = 0; round < own.rounds.size(); ++round) {
     double best = 0;
     for (const Row& row : rows) {
-      if (row.system != our_name) best = std::max(best, row.rounds[round][rate_column]);
+      if (row.is_rival) best = std::max(best, row.rounds[round][rate_column]);
     }
-    result.push_back(rows.front().rounds[round][rate_column] / best);
+    result.push_back(own.rounds[round][rate_column] / best);
   }
   std::ranges::sort(result);
   return result;
@@ -76,10 +75,12 @@ Standing show(const std::vector<Column>& columns, const Table& table) {
   fmt::print("\n");
   for (const Row& row : table.rows) show_row(columns, row);
   Standing standing{median(sorted(table.rows.front(), rate_column)), 0};
-  if (const std::vector<double> all = ratios(table.rows); !all.empty()) {
-    standing.ratio = median(all);
-    fmt::print("  ours / the best rival in the same round: {:.2f} ({:.2f}..{:.2f})\n",
-               standing.ratio, all.front(), all.back());
+  for (const Row& row : table.rows) {
+    const std::vector<double> all = ratios(row, table.rows);
+    if (row.is_rival || all.empty()) continue;
+    if (&row == &table.rows.front()) standing.ratio = median(all);
+    fmt::print("  {} / the best rival in the same round: {:.2f} ({:.2f}..{:.2f})\n", row.system,
+               median(all), all.front(), all.back());
   }
   std::fflush(stdout);
   return standing;

@@ -47,6 +47,7 @@ Round round_of(std::span<const Field<Measured>> fields, const Measured& measured
 struct Row {
   std::string system;
   std::vector<Round> rounds;
+  bool is_rival = true;  // otherwise it is compared with the best rival
 };
 
 /// A cell of the bench's matrix: what was measured under the same load. Ours is the first row.

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <cstdio>
 
+#include "rig/systems.hpp"
+
 namespace bench {
 
 namespace {
@@ -27,7 +29,7 @@ std::vector<Row> measure_in_turn(const std::string& title, const std::vector<std
   std::vector<std::uint32_t> counts;
   for (const std::string& system : systems) {
     const std::size_t place = rows.size();
-    rows.push_back({system, {}});
+    rows.push_back({system, {}, system != our_name});
     counts.push_back(amount.asked > 0 ? amount.asked
                                       : amount_of_a_second(place, amount.least, measure));
   }

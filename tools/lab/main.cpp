@@ -344,7 +344,8 @@ void add_work(CLI::App& app, Asked& asked) {
       ->required();
   bench_command->footer(
       "Other flags go to the benchmark. queue takes --producers-and-workers 1,4,32, --batch "
-      "1,16,\n--mode durable,memory, --rivals beanstalkd,redis,rabbitmq, --rounds, --jobs, "
+      "1,16,\n--mode durable,memory, --rivals keyed,floor,beanstalkd,redis,rabbitmq, "
+      "--rounds,\n--jobs, "
       "--folder "
       "and --json;\nconsensus takes --nodes 3,5, --clients 1,64, --kind put,get, --rivals etcd, "
       "--rounds,\n--operations, --folder and --json. See bench/PART/README.md.");

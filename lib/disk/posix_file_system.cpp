@@ -22,8 +22,8 @@ namespace disk {
 namespace {
 
 constexpr std::size_t max_open_files = 32;
-/// Linux caches a large write in one large folio, and walks all of its blocks whenever part of it is
-/// synced later. Segments are zero-filled and then synced a sector at a time.
+/// Linux caches a large write in one large folio, and walks all of its blocks whenever part of it
+/// is synced later. Segments are zero-filled and then synced a sector at a time.
 constexpr std::size_t max_write_bytes = 32 << 10;
 constexpr mode_t new_file_mode = 0644;
 

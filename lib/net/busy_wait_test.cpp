@@ -11,14 +11,14 @@ using std::chrono::microseconds;
 
 /// Time passes only in yield().
 struct FakeScheduler {
-  static inline std::chrono::steady_clock::time_point time;
-  static inline microseconds yield_time;
-  static inline int yields = 0;
+  static inline std::chrono::steady_clock::time_point time_;
+  static inline microseconds yield_time_;
+  static inline int yields_ = 0;
 
-  static std::chrono::steady_clock::time_point now() { return time; }
+  static std::chrono::steady_clock::time_point now() { return time_; }
   static void yield() {
-    time += yield_time;
-    ++yields;
+    time_ += yield_time_;
+    ++yields_;
   }
 };
 
@@ -26,17 +26,17 @@ class BusyWaitTest : public testing::Test {
  protected:
   /// How often a wait of 100 microseconds yields if its event never comes.
   int yields_until_timeout(microseconds yield_time) {
-    FakeScheduler::yield_time = yield_time;
-    FakeScheduler::yields = 0;
+    FakeScheduler::yield_time_ = yield_time;
+    FakeScheduler::yields_ = 0;
     EXPECT_FALSE(wait_.until(FakeScheduler::now() + microseconds(100), [] { return false; }));
-    return FakeScheduler::yields;
+    return FakeScheduler::yields_;
   }
 
   BusyWait<FakeScheduler> wait_;
 };
 
 TEST_F(BusyWaitTest, EndsAsSoonAsTheEventComes) {
-  FakeScheduler::yield_time = microseconds(1);
+  FakeScheduler::yield_time_ = microseconds(1);
   int polls = 0;
   EXPECT_TRUE(wait_.until(FakeScheduler::now() + microseconds(100), [&] { return ++polls == 3; }));
   EXPECT_EQ(polls, 3);
@@ -47,7 +47,7 @@ TEST_F(BusyWaitTest, EndsAtTheDeadline) { EXPECT_EQ(yields_until_timeout(microse
 TEST_F(BusyWaitTest, PausesAfterASlowYieldAndResumesLater) {
   EXPECT_EQ(yields_until_timeout(microseconds(3'000)), 1);
   EXPECT_EQ(yields_until_timeout(microseconds(10)), 0);
-  FakeScheduler::time += std::chrono::seconds(1);
+  FakeScheduler::time_ += std::chrono::seconds(1);
   EXPECT_EQ(yields_until_timeout(microseconds(10)), 10);
 }
 

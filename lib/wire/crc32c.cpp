@@ -38,10 +38,25 @@ std::uint32_t word_at(std::string_view data, std::size_t at) {
   return byte(0) | byte(1) << 8 | byte(2) << 16 | byte(3) << 24;
 }
 
+#ifdef __x86_64__
+/// Processes whole words with the instruction from SSE 4.2, and removes them from `data`.
+[[gnu::target("sse4.2")]] std::uint32_t add_words(std::uint64_t crc, std::string_view& data) {
+  std::string_view rest = data;
+  for (; rest.size() >= 8; rest.remove_prefix(8)) {
+    crc = __builtin_ia32_crc32di(crc, word_at(rest, 0) | std::uint64_t{word_at(rest, 4)} << 32);
+  }
+  data = rest;
+  return static_cast<std::uint32_t>(crc);
+}
+#endif
+
 }  // namespace
 
 std::uint32_t crc32c(std::string_view data, std::uint32_t before) {
   std::uint32_t crc = ~before;
+#ifdef __x86_64__
+  if (__builtin_cpu_supports("sse4.2")) crc = add_words(crc, data);
+#endif
   for (; data.size() >= 8; data.remove_prefix(8)) {
     const std::uint32_t low = word_at(data, 0) ^ crc;
     const std::uint32_t high = word_at(data, 4);

@@ -49,10 +49,16 @@ class Digest {
 
  private:
   static std::uint64_t word_at(std::string_view text, std::size_t at) {
-    std::uint64_t word = 0;
-    for (std::size_t i = at; i < text.size() && i < at + 8; ++i) {
-      word = word << 8 | static_cast<unsigned char>(text[i]);
+    text.remove_prefix(at);
+    const auto byte = [text](std::size_t i) -> std::uint64_t {
+      return static_cast<unsigned char>(text[i]);
+    };
+    if (text.size() >= 8) {  // compilers turn this into one load
+      return byte(0) << 56 | byte(1) << 48 | byte(2) << 40 | byte(3) << 32 | byte(4) << 24 |
+             byte(5) << 16 | byte(6) << 8 | byte(7);
     }
+    std::uint64_t word = 0;
+    for (std::size_t i = 0; i < text.size(); ++i) word = word << 8 | byte(i);
     return word;
   }
 

@@ -39,9 +39,9 @@ class Prng {
   /// A number from 0 to `bound` - 1, each as likely as the others. `bound` must not be 0.
   constexpr std::uint64_t below(std::uint64_t bound) {
     require(bound > 0, "Prng::below needs a bound above 0");
-    const std::uint64_t uneven = (0 - bound) % bound;  // 2^64 mod bound: numbers to draw again
     std::uint64_t drawn = next();
-    while (drawn < uneven) drawn = next();
+    // Numbers below 2^64 mod bound are drawn again. The first test almost always saves a division.
+    while (drawn < bound && drawn < (0 - bound) % bound) drawn = next();
     return drawn % bound;
   }
 

@@ -26,20 +26,24 @@ bool Reader::byte(std::uint8_t& value) {
   return true;
 }
 
-bool Reader::varint(std::uint64_t& value) {
+bool Reader::long_varint(std::uint64_t& value) {
   const std::uint64_t at = position_;
+  std::size_t end = position_;  // locals, unlike members and `value`, can stay in registers
+  std::uint64_t number = 0;
   std::uint8_t group = 0x80;
-  value = 0;
   for (std::uint32_t shift = 0; (group & 0x80) != 0; shift += 7) {
-    if (!byte(group)) return false;
+    if (end == input_.size()) return fail(ErrorCode::truncated, "the input ends", end);
+    group = static_cast<std::uint8_t>(input_[end++]);
     if (shift == 63 && group > 1) {
       return fail(ErrorCode::out_of_range, "a number above 64 bits", at);
     }
-    value |= static_cast<std::uint64_t>(group & 0x7f) << shift;
+    number |= static_cast<std::uint64_t>(group & 0x7f) << shift;
   }
-  if (group == 0 && position_ - at > 1) {
+  if (group == 0 && end - at > 1) {
     return fail(ErrorCode::not_canonical, "a number written longer than it is", at);
   }
+  position_ = end;
+  value = number;
   return true;
 }
 

@@ -29,7 +29,12 @@ class Reader {
   bool check_end();
 
   bool byte(std::uint8_t& value);
-  bool varint(std::uint64_t& value);
+  bool varint(std::uint64_t& value) {
+    if (left() == 0 || static_cast<std::uint8_t>(input_[position_]) >= 0x80)
+      return long_varint(value);
+    value = static_cast<std::uint8_t>(input_[position_++]);
+    return true;
+  }
   bool zigzag(std::int64_t& value);
 
   /// The number of elements that follow. Each takes at least a byte, so more than are left is an
@@ -54,6 +59,7 @@ class Reader {
   Error error() && { return std::move(error_); }
 
  private:
+  bool long_varint(std::uint64_t& value);
   bool view(std::string_view& value);
 
   std::string_view input_;

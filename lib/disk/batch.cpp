@@ -16,10 +16,11 @@ constexpr std::uint64_t checked_from = 4;  // the header's bytes after its own c
 
 std::uint32_t header_crc(const Seal& seal, std::uint64_t offset, std::string_view checked) {
   std::string sealed;
+  sealed.reserve(3 * sizeof(std::uint64_t) + checked.size());
   put(sealed, seal.folder_id);
   put(sealed, seal.file_number);
   put(sealed, offset);
-  return wire::crc32c(checked, wire::crc32c(sealed));
+  return wire::crc32c(sealed.append(checked));
 }
 
 /// Of the sectors after the first: that one is written with the header or not at all.
@@ -29,6 +30,12 @@ std::uint32_t count_zero_sectors(std::string_view batch) {
     if (all_zero(batch.substr(at, sector_bytes))) ++count;
   }
   return count;
+}
+
+std::uint64_t varint_bytes(std::uint64_t number) {
+  std::uint64_t bytes = 1;
+  for (; number >= 0x80; number >>= 7) ++bytes;
+  return bytes;
 }
 
 bool decode_write(wire::Reader& reader, RawWrite& write) {
@@ -52,7 +59,15 @@ bool all_zero(std::string_view bytes) {
          (bytes[0] == '\0' && bytes.substr(1) == bytes.substr(0, bytes.size() - 1));
 }
 
+std::uint64_t payload_bytes_of(const RawWrite& write) {
+  std::uint64_t bytes = 1 + varint_bytes(write.covers.value) + varint_bytes(write.records.size());
+  for (const core::Bytes& record : write.records)
+    bytes += varint_bytes(record.size()) + record.size();
+  return bytes;
+}
+
 void append_write(std::string& payload, const RawWrite& write) {
+  payload.reserve(payload.size() + payload_bytes_of(write));
   wire::Writer writer(payload);
   writer.byte(static_cast<std::uint8_t>(write.kind));
   writer.varint(write.covers.value);
@@ -64,12 +79,14 @@ std::string encode_batch(const Seal& seal, std::uint64_t offset, core::WriteSeq 
                          core::WriteSeq durable, std::uint32_t write_count,
                          std::string_view payload) {
   const std::uint64_t bytes = in_sectors(batch_header_bytes + payload.size());
-  std::string batch(batch_header_bytes, '\0');
+  std::string batch;
   batch.reserve(bytes);
+  batch.append(batch_header_bytes, '\0');
   batch.append(payload);
   batch.resize(bytes, '\0');
 
   std::string checked;
+  checked.reserve(batch_header_bytes);
   put(checked, wire::crc32c(std::string_view(batch).substr(batch_header_bytes)));
   put(checked, static_cast<std::uint32_t>(payload.size()));
   put(checked, count_zero_sectors(batch));
@@ -78,8 +95,8 @@ std::string encode_batch(const Seal& seal, std::uint64_t offset, core::WriteSeq 
   put(checked, durable.value);
   std::string header;
   put(header, header_crc(seal, offset, checked));
-  header.append(checked);
-  return batch.replace(0, header.size(), header);
+  std::ranges::copy(checked, std::ranges::copy(header, batch.begin()).out);
+  return batch;
 }
 
 std::optional<BatchHeader> read_header(const Seal& seal, std::uint64_t offset,

@@ -55,6 +55,8 @@ bool all_zero(std::string_view bytes);
 
 /// A write as it stands in a payload.
 void append_write(std::string& payload, const RawWrite& write);
+/// How many bytes append_write() adds.
+std::uint64_t payload_bytes_of(const RawWrite& write);
 
 /// The whole batch as it is to stand at `offset`, in whole sectors.
 std::string encode_batch(const Seal& seal, std::uint64_t offset, core::WriteSeq first,

@@ -1,6 +1,8 @@
 // Numbers in files: fixed width, lowest byte first, on every machine.
 #pragma once
 
+#include <array>
+#include <bit>
 #include <cstddef>
 #include <cstdint>
 #include <string>
@@ -12,9 +14,9 @@ namespace disk {
 template <class Number>
 void put(std::string& out, Number number) {
   static_assert(std::is_unsigned_v<Number>);
-  for (std::size_t i = 0; i < sizeof(Number); ++i) {
-    out.push_back(static_cast<char>(static_cast<std::uint8_t>(number >> (8 * i))));
-  }
+  if constexpr (std::endian::native == std::endian::big) number = std::byteswap(number);
+  const auto bytes = std::bit_cast<std::array<char, sizeof(Number)>>(number);
+  out.append(bytes.data(), bytes.size());
 }
 
 /// The number that starts at byte `at`; all of it must be there.

@@ -15,12 +15,26 @@
 
 namespace disk {
 
-/// The same write with each record in its binary form.
+/// The same write with each record in its binary form. The records share one buffer.
 template <class P>
 RawWrite to_raw(const core::Write<P>& write) {
   RawWrite raw{write.lane, write.seq, write.kind, write.covers, {}};
-  raw.records.reserve(write.records.size());
-  for (const auto& record : write.records) raw.records.emplace_back(wire::encode(record));
+  constexpr std::size_t usual_record_bytes = 128;
+  std::string encoded;
+  encoded.reserve(usual_record_bytes * write.records.size());
+  std::vector<std::size_t> ends;
+  ends.reserve(write.records.size());
+  for (const auto& record : write.records) {
+    wire::append(encoded, record);
+    ends.push_back(encoded.size());
+  }
+  const core::Bytes all(std::move(encoded));
+  raw.records.reserve(ends.size());
+  std::size_t begin = 0;
+  for (const std::size_t end : ends) {
+    raw.records.push_back(all.slice(begin, end - begin));
+    begin = end;
+  }
   return raw;
 }
 

@@ -1,16 +1,12 @@
 #include "sim/disk_use.hpp"
 
-#include <string>
-
 #include "disk/batch.hpp"
 
 namespace sim {
 namespace {
 
 std::uint64_t bytes_of(const disk::RawWrite& write) {
-  std::string payload;
-  disk::append_write(payload, write);
-  return disk::in_sectors(disk::batch_header_bytes + payload.size());
+  return disk::in_sectors(disk::batch_header_bytes + disk::payload_bytes_of(write));
 }
 
 }  // namespace

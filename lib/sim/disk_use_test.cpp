@@ -4,6 +4,8 @@
 
 #include <string>
 
+#include "disk/batch.hpp"
+
 namespace sim {
 namespace {
 
@@ -24,6 +26,17 @@ TEST(DiskUseTest, ASnapshotFreesTheLogThatItCovers) {
   EXPECT_TRUE(use.persisted({2}));
   EXPECT_FALSE(use.persisted({2}));
   EXPECT_LT(use.most_bytes(0), before / 5);
+}
+
+TEST(DiskUseTest, AWritesSizeIsKnownWithoutEncodingIt) {
+  for (const std::uint32_t number : {0U, 127U, 128U, 16'383U, 16'384U}) {
+    disk::RawWrite one = write(core::Lane::bulk, 1, core::WriteKind::commit, number);
+    one.records.emplace_back(std::string(number, 'x'));
+    one.records.resize(2 + number);
+    std::string payload;
+    disk::append_write(payload, one);
+    EXPECT_EQ(disk::payload_bytes_of(one), payload.size()) << number;
+  }
 }
 
 }  // namespace

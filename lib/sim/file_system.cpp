@@ -168,17 +168,22 @@ disk::IoResult<std::string> SimFileSystem::read(std::string_view name, std::uint
 }
 
 void SimFileSystem::mark(File& file, std::uint64_t begin, std::uint64_t end) {
-  for (std::uint64_t at = begin / sector; at * sector < end; ++at) file.dirty.insert(at);
+  for (std::uint64_t at = begin / sector; at * sector < end; ++at)
+    file.dirty.insert(file.dirty.end(), at);
 }
 
-disk::IoResult<void> SimFileSystem::grow_to(std::string_view name, File& file, std::uint64_t size) {
-  if (size <= file.now.size()) return {};
-  if (full_) {
+/// Writes `data` at `offset`, after zeros if the file ends before that.
+disk::IoResult<void> SimFileSystem::put(std::string_view name, File& file, std::uint64_t offset,
+                                        std::string_view data) {
+  const std::uint64_t size = file.now.size();
+  const std::uint64_t end = offset + data.size();
+  if (full_ && end > size) {
     ++refused_;
     return error(disk::IoErrorKind::no_space, "write", name, "no space left on device");
   }
-  mark(file, file.now.size(), size);
-  file.now.resize(size, '\0');
+  mark(file, std::min(size, offset), end);
+  if (offset > size) file.now.resize(offset, '\0');
+  file.now.replace(offset, data.size(), data);
   return {};
 }
 
@@ -187,18 +192,14 @@ disk::IoResult<void> SimFileSystem::write(std::string_view name, std::uint64_t o
   if (!use_power()) return no_power("write", name);
   auto file = find(name);
   if (!file) return std::unexpected(std::move(file.error()));
-  auto grown = grow_to(name, **file, offset + data.size());
-  if (!grown) return grown;
-  (*file)->now.replace(offset, data.size(), data);
-  mark(**file, offset, offset + data.size());
-  return {};
+  return put(name, **file, offset, data);
 }
 
 disk::IoResult<void> SimFileSystem::truncate(std::string_view name, std::uint64_t size) {
   if (!use_power()) return no_power("truncate", name);
   auto file = find(name);
   if (!file) return std::unexpected(std::move(file.error()));
-  if (size > (*file)->now.size()) return grow_to(name, **file, size);
+  if (size > (*file)->now.size()) return put(name, **file, size, {});
   mark(**file, size, (*file)->now.size());
   (*file)->now.resize(size);
   return {};
@@ -214,12 +215,15 @@ disk::IoResult<void> SimFileSystem::sync(std::string_view name) {
     f.dirty.clear();
     return error(disk::IoErrorKind::io, "sync", name, "input/output error");
   }
-  f.synced.resize(f.now.size(), '\0');
+  f.synced.reserve(f.now.size());
   for (const std::uint64_t number : f.dirty) {
-    const std::string_view bytes = sector_of(f.now, number);
-    if (!bytes.empty()) f.synced.replace(number * sector, bytes.size(), bytes);
     f.dropped.erase(number);
+    const std::string_view bytes = sector_of(f.now, number);
+    if (bytes.empty()) continue;
+    if (f.synced.size() < number * sector) f.synced.resize(number * sector, '\0');
+    f.synced.replace(number * sector, bytes.size(), bytes);
   }
+  f.synced.resize(f.now.size(), '\0');
   f.dirty.clear();
   return {};
 }

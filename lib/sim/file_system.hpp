@@ -111,7 +111,8 @@ class SimFileSystem final : public disk::FileSystem {
   };
 
   disk::IoResult<File*> find(std::string_view name);
-  disk::IoResult<void> grow_to(std::string_view name, File& file, std::uint64_t size);
+  disk::IoResult<void> put(std::string_view name, File& file, std::uint64_t offset,
+                           std::string_view data);
   bool fails_this_time();
   bool use_power();
   void change_folder(Change change);

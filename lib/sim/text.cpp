@@ -16,7 +16,22 @@ bool is_word(char c) {
 
 bool is_digit(char c) { return c >= '0' && c <= '9'; }
 
-bool prints(char c) { return c >= ' ' && c <= '~' && c != '"' && c != '\\'; }
+bool needs_escape(char c) { return c < ' ' || c > '~' || c == '"' || c == '\\'; }
+
+/// The start of `text` that needs no escapes. Payloads are long, and the compiler checks a block of
+/// a fixed size at once.
+std::string_view plain_prefix(std::string_view text) {
+  constexpr std::size_t block = 16;
+  std::size_t end = 0;
+  for (; text.size() - end >= block; end += block) {
+    unsigned char escapes = 0;
+    for (std::size_t i = 0; i < block; ++i)
+      escapes |= static_cast<unsigned char>(needs_escape(text[end + i]));
+    if (escapes != 0) break;
+  }
+  while (end < text.size() && !needs_escape(text[end])) ++end;
+  return text.substr(0, end);
+}
 
 struct Unit {
   std::string_view name;
@@ -38,9 +53,12 @@ void TextWriter::duration(core::Duration value) {
 
 void TextWriter::quoted(std::string_view value) {
   out_ += '"';
-  for (const char c : value.substr(0, max_string_)) {
-    if (prints(c)) {
-      out_ += c;
+  for (std::string_view rest = value.substr(0, max_string_); !rest.empty();) {
+    const std::string_view plain = plain_prefix(rest);
+    const char c = rest.front();
+    rest.remove_prefix(plain.empty() ? 1 : plain.size());
+    if (!plain.empty()) {
+      out_ += plain;
     } else if (c == '"' || c == '\\') {
       out_ += '\\';
       out_ += c;
@@ -155,6 +173,11 @@ bool TextReader::quoted(std::string& value) {
   value.clear();
   if (!expect('"')) return false;
   while (at_ < text_.size() && text_[at_] != '"') {
+    if (const std::string_view plain = plain_prefix(text_.substr(at_)); !plain.empty()) {
+      value += plain;
+      at_ += plain.size();
+      continue;
+    }
     char c = text_[at_++];
     if (c == '\\' && at_ < text_.size()) {
       c = text_[at_++];

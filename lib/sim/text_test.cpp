@@ -236,5 +236,14 @@ TEST(TextTest, SurvivesDamagedText) {
   EXPECT_GT(taken, 0U);
 }
 
+TEST(TextTest, EscapesAByteAtEveryPositionOfALongString) {
+  for (std::size_t at = 0; at <= 40; ++at) {
+    const core::Bytes bytes(std::string(40, 'a').insert(at, "\xff\""));
+    const std::string text = '"' + std::string(40, 'a').insert(at, R"(\xff\")") + '"';
+    EXPECT_EQ(to_text(bytes), text);
+    EXPECT_EQ(from_text<core::Bytes>(text), bytes);
+  }
+}
+
 }  // namespace
 }  // namespace sim

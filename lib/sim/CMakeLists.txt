@@ -12,10 +12,18 @@ else()
   set_target_properties(sim_single PROPERTIES EXCLUDE_FROM_ALL ON)
 endif()
 
+# A faster operator new, for a simulator program with one thread. Sanitizers must see every allocation, and WebAssembly
+# would have to commit the pool's memory.
+if(LAB_WASM OR CMAKE_CXX_FLAGS MATCHES "-fsanitize")
+  add_library(sim_allocator INTERFACE)
+else()
+  lab_library(sim_allocator SOURCES allocator.cpp LINKS core)
+endif()
+
 # The parts; then whole runs, of the toy.
 lab_test(sim_parts_test
-  SOURCES alarm_test.cpp arguments_test.cpp campaign_test.cpp clock_test.cpp disk_use_test.cpp
-    event_queue_test.cpp explain_test.cpp file_system_test.cpp network_test.cpp plan_test.cpp
+  SOURCES alarm_test.cpp arguments_test.cpp block_pool_test.cpp campaign_test.cpp clock_test.cpp
+    disk_use_test.cpp event_queue_test.cpp explain_test.cpp file_system_test.cpp network_test.cpp plan_test.cpp
     text_test.cpp
   LINKS sim wire_json)
 lab_test(sim_world_test SLOW

@@ -6,7 +6,7 @@ lab_library(queue_work_sim
 lab_program(queue_sim
   SOURCES queue_sim_main.cpp full_checker.cpp logged_state.cpp grounds.cpp invariants.cpp invariants_records.cpp
           invariants_replies.cpp client_invariants.cpp
-  LINKS queue_core queue_work_sim)
+  LINKS queue_core queue_work_sim sim_allocator)
 
 # Any core of the queue, judged by its promises alone: built once for all of them.
 lab_library(queue_any_sim

@@ -13,7 +13,7 @@ lab_library(store_scenarios
   SOURCES rebootstrap.cpp scenarios_operators.cpp scenarios_failover.cpp
           scenarios_requests.cpp scenarios_storage.cpp scenarios_client.cpp
   LINKS store_scripts)
-lab_program(store_sim SOURCES store_sim_main.cpp LINKS store_core store_scenarios)
+lab_program(store_sim SOURCES store_sim_main.cpp LINKS store_core store_scenarios sim_allocator)
 
 if(LAB_SIM_ONLY)
   return()

@@ -9,7 +9,7 @@ lab_library(chat_scripts
 
 # Any core of the chat, judged by its promises alone: built once for all of them.
 lab_library(chat_any_sim SOURCES simulator.cpp LINKS chat_scripts)
-lab_program(chat_sim SOURCES chat_sim_main.cpp LINKS chat_any_sim)
+lab_program(chat_sim SOURCES chat_sim_main.cpp LINKS chat_any_sim sim_allocator)
 
 if(LAB_SIM_ONLY)
   return()

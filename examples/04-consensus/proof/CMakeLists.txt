@@ -7,7 +7,7 @@ lab_library(raft_full_checker
           invariants_members.cpp invariants_requests.cpp
   LINKS raft_rules)
 
-lab_program(raft_sim SOURCES raft_sim_main.cpp lost_leader.cpp LINKS raft_full_checker)
+lab_program(raft_sim SOURCES raft_sim_main.cpp lost_leader.cpp LINKS raft_full_checker sim_allocator)
 
 # Any core of the cluster, judged by its promises alone: built once for all of them.
 lab_library(raft_any_sim

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <algorithm>
+#include <chrono>
 #include <cstdint>
 #include <utility>
 #include <vector>
@@ -12,7 +13,8 @@
 
 namespace sim {
 
-/// A copyable heap. Events stay where they are put; only small keys move.
+/// A copyable priority queue. Events stay where they are put; only small keys move. Most events are
+/// due soon, and their keys bypass the heap in a short sorted list.
 template <class Event>
 class EventQueue {
  public:
@@ -22,38 +24,34 @@ class EventQueue {
     std::uint32_t slot = 0;
   };
 
-  void push(core::Instant at, Event event) {
-    std::uint32_t slot = 0;
-    if (free_.empty()) {
-      slot = static_cast<std::uint32_t>(events_.size());
-      events_.push_back(std::move(event));
-    } else {
-      slot = free_.back();
-      free_.pop_back();
-      events_[slot] = std::move(event);
-    }
-    keys_.push_back({at, next_seq_++, slot});
-    // tidy: allow heap because later() leaves no ties
-    std::push_heap(keys_.begin(), keys_.end(), later);
+  /// `event` is an Event, or anything that can be assigned to one.
+  template <class E>
+  void push(core::Instant at, E&& event) {
+    const std::uint32_t slot = schedule(at);
+    events_[slot] = std::forward<E>(event);
   }
 
-  bool empty() const { return keys_.empty(); }
-  core::Instant next_at() const { return keys_.front().at; }
+  bool empty() const { return soon_.empty() && heap_.empty(); }
+  core::Instant next_at() const { return is_next_in_heap() ? heap_.front().at : soon_.back().at; }
 
-  /// The earliest event and its time. The queue must not be empty.
-  std::pair<core::Instant, Event> pop() {
-    core::require(!keys_.empty(), "EventQueue::pop needs an event");
-    // tidy: allow heap because later() leaves no ties
-    std::pop_heap(keys_.begin(), keys_.end(), later);
-    const Key key = keys_.back();
-    keys_.pop_back();
+  /// The earliest event and its time. The queue must not be empty. The reference is valid until the
+  /// next push().
+  std::pair<core::Instant, Event&&> pop() {
+    core::require(!empty(), "EventQueue::pop needs an event");
+    std::vector<Key>& keys = is_next_in_heap() ? heap_ : soon_;
+    // tidy: allow heap because Later leaves no ties
+    if (&keys == &heap_) std::pop_heap(heap_.begin(), heap_.end(), Later());
+    const Key key = keys.back();
+    keys.pop_back();
     free_.push_back(key.slot);
+    now_ = key.at;
     return {key.at, std::move(events_[key.slot])};
   }
 
   /// All that waits, in the order in which it was put in: for a search that tries every order.
   std::vector<Key> pending() const {
-    std::vector<Key> keys = keys_;
+    std::vector<Key> keys = heap_;
+    keys.insert(keys.end(), soon_.begin(), soon_.end());
     std::ranges::stable_sort(keys, {}, &Key::seq);
     return keys;
   }
@@ -62,22 +60,56 @@ class EventQueue {
 
   /// Takes out the event of a key that pending() returned.
   Event take(const Key& key) {
-    std::erase_if(keys_, [&](const Key& other) { return other.seq == key.seq; });
-    // tidy: allow heap because later() leaves no ties
-    std::make_heap(keys_.begin(), keys_.end(), later);
+    const auto is_taken = [&](const Key& other) { return other.seq == key.seq; };
+    std::erase_if(soon_, is_taken);
+    std::erase_if(heap_, is_taken);
+    // tidy: allow heap because Later leaves no ties
+    std::make_heap(heap_.begin(), heap_.end(), Later());
     free_.push_back(key.slot);
     return std::move(events_[key.slot]);
   }
 
  private:
-  static bool later(const Key& a, const Key& b) {
-    return a.at != b.at ? a.at > b.at : a.seq > b.seq;
+  static constexpr core::Duration horizon = std::chrono::seconds(1);
+  static constexpr std::size_t max_soon = 128;
+
+  struct Later {
+    bool operator()(const Key& a, const Key& b) const {
+      return a.at != b.at ? a.at > b.at : a.seq > b.seq;
+    }
+  };
+
+  bool is_next_in_heap() const {
+    return soon_.empty() || (!heap_.empty() && Later()(soon_.back(), heap_.front()));
   }
 
-  std::vector<Key> keys_;  // a heap
+  /// Adds a key, and returns the slot for its event.
+  std::uint32_t schedule(core::Instant at) {
+    if (free_.empty()) {
+      free_.push_back(static_cast<std::uint32_t>(events_.size()));
+      events_.emplace_back();
+    }
+    const std::uint32_t slot = free_.back();
+    free_.pop_back();
+    if (soon_.size() < max_soon && at - horizon < now_) {
+      soon_.emplace_back();
+      auto place = soon_.end() - 1;
+      for (; place != soon_.begin() && place[-1].at <= at; --place) *place = place[-1];
+      *place = {at, next_seq_++, slot};
+    } else {
+      heap_.push_back({at, next_seq_++, slot});
+      // tidy: allow heap because Later leaves no ties
+      std::push_heap(heap_.begin(), heap_.end(), Later());
+    }
+    return slot;
+  }
+
+  std::vector<Key> soon_;  // sorted, with the earliest last
+  std::vector<Key> heap_;
   std::vector<Event> events_;
   std::vector<std::uint32_t> free_;  // unused places in events_
   std::uint64_t next_seq_ = 0;
+  core::Instant now_;  // of the last pop(); it affects only the speed
 };
 
 }  // namespace sim

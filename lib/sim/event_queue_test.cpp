@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include <set>
 #include <string>
 
 #include "core/prng.hpp"
@@ -44,7 +45,30 @@ TEST(EventQueueTest, SortsAsAStableSortDoes) {
     wanted.emplace_back(when, i);
   }
   std::ranges::stable_sort(wanted, {}, &std::pair<core::Instant, std::uint64_t>::first);
-  for (const auto& one : wanted) ASSERT_EQ(queue.pop(), one);
+  for (const auto& one : wanted) {
+    const auto [when, number] = queue.pop();
+    ASSERT_EQ(std::pair(when, number), one);
+  }
+}
+
+TEST(EventQueueTest, KeepsTheOrderWhenPushesAndPopsAlternate) {
+  core::Prng prng(7);
+  EventQueue<std::uint64_t> queue;
+  std::set<std::pair<core::Instant, std::uint64_t>> wanted;
+  std::int64_t now = 0;
+  for (std::uint64_t i = 0; i < 20'000; ++i) {
+    const std::uint64_t pushes_in_ten = i / 500 % 2 == 0 ? 8 : 2;
+    if (wanted.empty() || prng.below(10) < pushes_in_ten) {
+      const std::int64_t horizon = prng.below(4) == 0 ? 20 : 3;  // in tenths of a second
+      const core::Instant when = at_us(now + 100'000 * prng.between(0, horizon));
+      queue.push(when, i);
+      wanted.emplace(when, i);
+      continue;
+    }
+    ASSERT_EQ(queue.pending().size(), wanted.size());
+    now = queue.next_at().time_since_epoch().count();
+    ASSERT_EQ(std::pair(at_us(now), queue.pop().second), wanted.extract(wanted.begin()).value());
+  }
 }
 
 TEST(EventQueueTest, TellsAllThatWaitsInTheOrderInWhichItWasPutIn) {

@@ -41,7 +41,11 @@ void Disk::close() {
 }
 
 core::Prng node_draws(std::uint64_t seed, core::NodeId node, NodeTopic topic, std::uint64_t k) {
-  return draws_about(seed, Topic::node, node.value).fork(static_cast<std::uint64_t>(topic)).fork(k);
+  return node_draws(seed, node, topic).fork(k);
+}
+
+core::Prng node_draws(std::uint64_t seed, core::NodeId node, NodeTopic topic) {
+  return draws_about(seed, Topic::node, node.value).fork(static_cast<std::uint64_t>(topic));
 }
 
 }  // namespace sim

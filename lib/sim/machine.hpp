@@ -102,5 +102,7 @@ struct Machine {
 /// The next numbered draw of a node: the k-th of its turns, of its syncs, of its starts.
 enum class NodeTopic : std::uint64_t { turn = 1, sync = 2, start = 3, clock = 4 };
 core::Prng node_draws(std::uint64_t seed, core::NodeId node, NodeTopic topic, std::uint64_t k);
+/// The generator whose fork(k) is the k-th draw.
+core::Prng node_draws(std::uint64_t seed, core::NodeId node, NodeTopic topic);
 
 }  // namespace sim

@@ -115,14 +115,22 @@ core::Duration Network::delay(core::Prng& prng, core::Duration least, core::Dura
   return core::Duration(prng.between(least.count(), most.count()));
 }
 
+Network::Link& Network::link(core::NodeId from, core::NodeId to, core::Lane lane) {
+  constexpr std::size_t lanes = 2;
+  if (links_.size() <= from.value) links_.resize(from.value + 1);
+  std::vector<Link>& row = links_[from.value];
+  const std::size_t index = to.value * lanes + static_cast<std::size_t>(lane);
+  for (std::size_t i = row.size(); i <= index; ++i) {
+    row.push_back({draws_about(seed_, Topic::link, from.value).fork(i / lanes).fork(i % lanes)});
+  }
+  return row[index];
+}
+
 Fate Network::send(core::Instant now, core::NodeId from, core::NodeId to, core::Lane lane) {
-  Link& link = links_[{from, to, lane}];
+  Link& link = this->link(from, to, lane);
   Fate fate;
   fate.number = link.sent++;
-  const core::Prng message = draws_about(seed_, Topic::link, from.value)
-                                 .fork(to.value)
-                                 .fork(static_cast<std::uint64_t>(lane))
-                                 .fork(fate.number);
+  const core::Prng message = link.draws.fork(fate.number);
   core::Prng pace = message;
   fate.delay = delay(pace, peer_min_, peer_max_);
   for (const Weather& weather : weather_) {
@@ -142,7 +150,7 @@ Fate Network::send(core::Instant now, core::NodeId from, core::NodeId to, core::
 }
 
 bool Network::overtaken(core::NodeId from, core::NodeId to, core::Lane lane, std::uint64_t number) {
-  Link& link = links_[{from, to, lane}];
+  Link& link = this->link(from, to, lane);
   const bool late = number < link.next_expected;
   link.next_expected = std::max(link.next_expected, number + 1);
   return late;

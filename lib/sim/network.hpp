@@ -12,7 +12,6 @@
 #include <optional>
 #include <set>
 #include <string>
-#include <tuple>
 #include <variant>
 #include <vector>
 
@@ -105,11 +104,12 @@ class Network {
     std::variant<Partition, OneWay, Bridge, ClientPartition> kind;
   };
   struct Link {
+    core::Prng draws;  // forked for each message
     std::uint64_t sent = 0;
     std::uint64_t next_expected = 0;
   };
-  using LinkName = std::tuple<core::NodeId, core::NodeId, core::Lane>;
 
+  Link& link(core::NodeId from, core::NodeId to, core::Lane lane);
   core::Duration delay(core::Prng& prng, core::Duration least, core::Duration most) const;
 
   std::uint64_t seed_;
@@ -120,7 +120,7 @@ class Network {
   std::vector<core::NodeId> muted_;  // isolated nodes that cannot send either
   std::set<MessageId> dropped_;
   std::map<MessageId, core::Duration> delayed_;
-  std::map<LinkName, Link> links_;
+  std::vector<std::vector<Link>> links_;  // by sender, then by receiver and lane
   std::map<ClientId, std::uint64_t> client_draws_;
 };
 

@@ -111,9 +111,16 @@ class World {
   ClientType& client(ClientId id) { return clients_[id.value - 1]; }
   Link* link(core::SessionId session);
 
-  void at(core::Instant when, Happening event) { events_.push(when, std::move(event)); }
-  void after(core::Duration delay, Happening event) { at(now_ + delay, std::move(event)); }
-  void happen(core::Instant when, Happening event);
+  // Events and inputs keep their own types until they are stored: moving a variant is slow.
+  template <class E>
+  void at(core::Instant when, E&& event) {
+    events_.push(when, std::forward<E>(event));
+  }
+  template <class E>
+  void after(core::Duration delay, E&& event) {
+    at(now_ + delay, std::forward<E>(event));
+  }
+  void happen(core::Instant when, Happening&& event);
   /// Shows something to the checker, and to whoever else looks.
   template <class... Wanted, class... Given>
   void show(void (Seen::*hook)(core::Instant, Wanted...), const Given&... given) {
@@ -140,6 +147,11 @@ class World {
   void trace_step(std::uint64_t who, const core::Now& now, const I& input, const C& core);
   template <class T>
   void say(std::string_view who, std::string_view does, const T& what);
+  /// For a node or a client, whose name is formatted only if the run is being recorded.
+  template <class Tag, class Rep, class T>
+  void say(core::Id<Tag, Rep> who, std::string_view does, const T& what) {
+    if (is_recording()) say(name_of(who), does, what);
+  }
   bool is_recording() const { return transcript_ != nullptr && now_ <= transcript_->until(); }
   bool has_events() const { return is_recording() && transcript_->has_events(); }
   void report(std::string_view kind, const MessageId& message) {
@@ -157,19 +169,23 @@ class World {
   void on(const CrashInSync& event);
   void on(const ReadDone& event);
   void on(const DiskTick& event);
-  void on(const Arrive<P>& event);
+  void on(Arrive<P>&& event);
   bool alive(core::NodeId id, std::uint64_t epoch);
   void start_node(core::NodeId id);
   void cannot_start(core::NodeId id, const disk::Error& error);
   void stop_node(core::NodeId id, const Downfall& downfall, std::string_view why);
-  void deliver(core::NodeId id, Input input);
+  template <class I>
+  void deliver(core::NodeId id, I&& input);
+  void wake_for_input(core::NodeId id);
   void wake(core::NodeId id, core::Instant when);
   void run_turn(core::NodeId id, const core::Now& now, std::uint64_t most);
   typename P::Config config_of(core::NodeId id);
+  void assign_addresses();
   bool knows_the_way(core::NodeId from, core::NodeId to);
   bool is_let_in(core::NodeId id, Input& input);
   bool step_core(core::NodeId id, const core::Now& now, const Input& input, core::Ready<P>& ready);
-  void step_timer(core::NodeId id, const core::Now& now, core::Ready<P>& ready);
+  std::optional<core::Instant> step_timer(core::NodeId id, const core::Now& now,
+                                          core::Ready<P>& ready);
   void carry_out(core::NodeId id, core::Ready<P>& ready);
   void write(core::NodeId id, const core::Write<P>& write);
   void start_sync(core::NodeId id);
@@ -189,8 +205,9 @@ class World {
   void on(const StartClient& event);
   void on(const WakeClient& event);
   void on(const Connect& event);
-  void on(const DoWork<Work>& event);
-  void feed(ClientId id, ClientInput input);
+  void on(DoWork<Work>&& event);
+  template <class I>
+  void feed(ClientId id, I&& input);
   void wake_client(ClientId id, core::Instant when);
   void step_client(ClientId id, const core::Now& now, const ClientInput& input,
                    core::ClientReady<Q>& ready);
@@ -202,8 +219,9 @@ class World {
   void connect(ClientId id, core::Duration delay);
   void leave(ClientId id);
   void crash_client(ClientId id, core::Duration down);
-  void send_up(core::SessionId session, std::optional<core::Call<Q>> call);
-  void send_down(core::SessionId session, typename Link::Down piece);
+  void send_up(core::SessionId session, std::optional<core::Call<Q>>&& call);
+  template <class Piece>
+  void send_down(core::SessionId session, Piece piece);
   void tell_backlog(core::SessionId session, Link& link);
   void end_at_client(core::SessionId session);
   void end_at_node(core::SessionId session, bool tell);
@@ -293,6 +311,7 @@ class World {
   typename S::Checker checker_;
 
   std::uint32_t moves_ = 0;
+  std::vector<std::string> addresses_;  // of the nodes, for the current number of moves
   bool healed_ = false;
   std::uint64_t fresh_left_ = 0;  // pieces of fresh work not yet submitted
   bool over_ = false;
@@ -358,8 +377,10 @@ World<S>::World(const Plan& plan, Options options, std::vector<Work> works)
       clients_(cluster_.clients),
       network_(plan.seed, plan.conditions),
       checker_(options_) {
+  assign_addresses();
   for (std::uint32_t i = 1; i <= cluster_.nodes; ++i) {
     const core::NodeId id{i};
+    node(id).turn_draws = node_draws(seed_, id, NodeTopic::turn);
     core::Prng draws = node_draws(seed_, id, NodeTopic::clock, 0);
     // Some day of this century, each node some seconds off.
     node(id).machine.clock.set_wall(
@@ -394,7 +415,7 @@ bool World<S>::step() {
 }
 
 template <System S>
-void World<S>::happen(core::Instant when, Happening event) {
+void World<S>::happen(core::Instant when, Happening&& event) {
   now_ = std::max(now_, when);
   ++happened_;
   if (happened_ > max_events_) {
@@ -402,7 +423,8 @@ void World<S>::happen(core::Instant when, Happening event) {
            "more than " + std::to_string(max_events_) + " events: the run never settles"});
     return;
   }
-  std::visit([this](const auto& held) { this->on(held); }, event);
+  // The handler gets its own object, because it may schedule an event into the same slot.
+  std::visit([this]<class E>(E& held) { this->on(E(std::move(held))); }, event);
   if (has_events()) tell_noted();
 }
 

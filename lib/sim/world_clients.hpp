@@ -35,14 +35,14 @@ void World<S>::on(const StartClient& event) {
     const std::uint32_t open = cluster_.nodes - cluster_.closed_nodes;
     host.node = core::NodeId{cluster_.closed_nodes + 1 + (event.client.value - 1) % open};
   }
-  say(name_of(event.client), "starts", "");
+  say(event.client, "starts", "");
   connect(event.client, core::Duration(0));
 }
 
 template <System S>
 void World<S>::crash_client(ClientId id, core::Duration down) {
   ClientType& host = client(id);
-  say(name_of(id), "crashes", "");
+  say(id, "crashes", "");
   ++host.epoch;
   host.core.reset();
   host.inbox.clear();
@@ -53,21 +53,22 @@ void World<S>::crash_client(ClientId id, core::Duration down) {
 }
 
 template <System S>
-void World<S>::on(const DoWork<Work>& event) {
+void World<S>::on(DoWork<Work>&& event) {
   if (event.fresh) --fresh_left_;
   ClientType& host = client(event.client);
   // The plan's work is for whichever start of the client runs; a reaction is for the one that
   // caused it.
   if (host.core && (event.epoch == 0 || event.epoch == host.epoch)) {
-    feed(event.client, core::Submit<Q>{event.work});
+    feed(event.client, core::Submit<Q>{std::move(event.work)});
   }
 }
 
 template <System S>
-void World<S>::feed(ClientId id, ClientInput input) {
+template <class I>
+void World<S>::feed(ClientId id, I&& input) {
   ClientType& host = client(id);
   if (!host.core) return;
-  host.inbox.push_back(std::move(input));
+  host.inbox.emplace_back(std::forward<I>(input));
   wake_client(id, now_);
 }
 
@@ -86,17 +87,15 @@ void World<S>::on(const WakeClient& event) {
   const core::Now clocks = host.clock.read(now_);
   core::ClientReady<Q> ready;
   bool stepped = !host.inbox.empty();
-  while (!host.inbox.empty()) {
-    const ClientInput input = std::move(host.inbox.front());
-    host.inbox.pop_front();
-    step_client(event.client, clocks, input, ready);
+  for (; !host.inbox.empty(); host.inbox.pop_front()) {
+    step_client(event.client, clocks, host.inbox.front(), ready);
   }
-  const auto due = host.core->next_timeout();
-  if (due && *due <= clocks.mono) {
+  auto timer = host.core->next_timeout();
+  if (timer && *timer <= clocks.mono) {
     stepped = true;
     step_client(event.client, clocks, core::Timeout{}, ready);
-    const auto next = host.core->next_timeout();
-    if (next && *next <= clocks.mono) {
+    timer = host.core->next_timeout();
+    if (timer && *timer <= clocks.mono) {
       return found(
           {"contract", name_of(event.client) +
                            " handled a timeout, but its next timeout is not in the future"});
@@ -106,7 +105,6 @@ void World<S>::on(const WakeClient& event) {
     trace(ready);
     carry_out(event.client, ready);
   }
-  const auto timer = host.core->next_timeout();
   if (timer) wake_client(event.client, host.clock.when(*timer));
 }
 
@@ -114,12 +112,16 @@ template <System S>
 void World<S>::step_client(ClientId id, const core::Now& now, const ClientInput& input,
                            core::ClientReady<Q>& ready) {
   Client& core = *client(id).core;
-  say(name_of(id), "takes", input);
+  say(id, "takes", input);
   observe(id, input);
   core::ClientReady<Q> wanted;
   core.step(now, input, wanted);
   trace_step(std::uint64_t{id.value} << 32, now, input, core);
   show(&Seen::on_client_step, id, now, input, wanted, core);
+  if (ready.empty()) {
+    ready = std::move(wanted);
+    return;
+  }
   std::ranges::move(wanted.calls, std::back_inserter(ready.calls));
   std::ranges::move(wanted.outcomes, std::back_inserter(ready.outcomes));
   ready.reconnect = ready.reconnect || wanted.reconnect;
@@ -150,7 +152,7 @@ void World<S>::carry_out(ClientId id, core::ClientReady<Q>& ready) {
     // While it is connecting there is nothing to give up: that ends by itself, at this node or the
     // next.
     if (!host.session) return;
-    say(name_of(id), "gives up", "its connection");
+    say(id, "gives up", "its connection");
     leave(id);
     connect(id, core::Duration(0));
   }
@@ -159,7 +161,7 @@ void World<S>::carry_out(ClientId id, core::ClientReady<Q>& ready) {
 template <System S>
 void World<S>::tell_outcome(ClientId id, const typename Q::Outcome& outcome) {
   ClientType& host = client(id);
-  say(name_of(id), "tells", outcome);
+  say(id, "tells", outcome);
   show(&Seen::on_outcome, id, outcome);
   core::Prng draws = draws_about(seed_, Topic::reaction, id.value).fork(host.outcomes++);
   for (auto& reaction : S::react(options_, id, outcome, draws)) {
@@ -171,7 +173,7 @@ void World<S>::tell_outcome(ClientId id, const typename Q::Outcome& outcome) {
 template <System S>
 void World<S>::call(ClientId id, core::Call<Q>& call) {
   ClientType& host = client(id);
-  say(name_of(id), "calls", call);
+  say(id, "calls", call);
   show(&Seen::on_call, id, call);
   if (!host.session) {
     feed(id, core::Answer<Q>{call.request, std::unexpected(core::CallError::refused)});
@@ -204,7 +206,7 @@ void World<S>::on(const Connect& event) {
   if (!host.core || host.epoch != event.epoch || host.attempts != event.attempt) return;
   const bool unreachable = network_.blocked(now_, event.client, host.node);
   if (unreachable || node(host.node).machine.power != Power::on) {
-    say(name_of(event.client), "fails", "to connect to " + name_of(host.node));
+    say(event.client, "fails", "to connect to " + name_of(host.node));
     host.node = node_after(host.node);
     core::Prng draws(network_.client_draw(event.client));
     const core::Duration back_off(draws.between(10'000, 500'000));
@@ -217,10 +219,10 @@ void World<S>::on(const Connect& event) {
   links_.emplace(session, std::move(link));
   host.session = session;
   show(&Seen::on_connect, event.client, session);
-  say(name_of(event.client), "connects",
+  say(event.client, "connects",
       "to " + name_of(host.node) + " as session " + std::to_string(session.value));
   if (has_events()) {
-    say(name_of(event.client), "connect",
+    say(event.client, "connect",
         "connection{node=" + to_text(host.node) + " session=" + to_text(session) + "}");
   }
   feed(event.client, core::Connected{});
@@ -290,7 +292,7 @@ auto World<S>::link(core::SessionId session) -> Link* {
 }
 
 template <System S>
-void World<S>::send_up(core::SessionId session, std::optional<core::Call<Q>> call) {
+void World<S>::send_up(core::SessionId session, std::optional<core::Call<Q>>&& call) {
   Link& link = links_.at(session);
   link.up.push_back(std::move(call));
   link.up_last = std::max(link.up_last, now_ + network_.client_delay(link.client));
@@ -305,25 +307,22 @@ void World<S>::on(const ToNode& event) {
     ++link->up_held;
     return count(Fault::client_partition);
   }
-  auto piece = std::move(link->up.front());
-  link->up.pop_front();
-  if (!piece) return end_at_node(event.session, true);
+  auto& piece = link->up.front();
+  if (!piece) {
+    link->up.pop_front();
+    return end_at_node(event.session, true);
+  }
   link->open_at_node.insert(piece->request);
   deliver(link->node, core::Request<P>{event.session, piece->request, std::move(piece->command)});
+  link->up.pop_front();
 }
 
 template <System S>
-void World<S>::send_down(core::SessionId session, typename Link::Down piece) {
+template <class Piece>
+void World<S>::send_down(core::SessionId session, Piece piece) {
   Link& link = links_.at(session);
-  const std::uint64_t bytes = std::visit(
-      [this]<class T>(const T& held) -> std::uint64_t {
-        if constexpr (std::same_as<T, typename Link::End>) {
-          return 0;
-        } else {
-          return this->bytes_of(held).size();
-        }
-      },
-      piece);
+  std::uint64_t bytes = 0;
+  if constexpr (!std::same_as<Piece, typename Link::End>) bytes = bytes_of(piece).size();
   link.down.push_back({std::move(piece), bytes});
   link.down_bytes += bytes;
   link.down_last = std::max(link.down_last, now_ + network_.client_delay(link.client));
@@ -355,8 +354,7 @@ void World<S>::on(const ToClient& event) {
     ++link->down_held;
     return count(Fault::client_partition);
   }
-  auto [piece, bytes] = std::move(link->down.front());
-  link->down.pop_front();
+  auto& [piece, bytes] = link->down.front();
   link->down_bytes -= bytes;
   tell_backlog(event.session, *link);
   const ClientId id = link->client;
@@ -366,9 +364,11 @@ void World<S>::on(const ToClient& event) {
   } else if (auto* pushed = std::get_if<core::Pushed<Q>>(&piece)) {
     feed(id, std::move(*pushed));
   } else {
+    link->down.pop_front();
     end_at_client(event.session);
-    connect(id, core::Duration(0));
+    return connect(id, core::Duration(0));
   }
+  link->down.pop_front();
 }
 
 }  // namespace sim

@@ -10,6 +10,7 @@
 
 #include "core/client.hpp"
 #include "core/contract.hpp"
+#include "core/prng.hpp"
 #include "sim/alarm.hpp"
 #include "sim/machine.hpp"
 #include "sim/system.hpp"
@@ -133,6 +134,7 @@ struct Node {
   std::optional<Turn> in_turn;  // while it is paused before its steps
   std::vector<core::Peer> peers;
   std::uint64_t steps = 0;
+  core::Prng turn_draws{0};  // forked for each turn
 };
 
 template <class K>

@@ -82,7 +82,7 @@ void World<S>::act(const BitFlip& fault, const Line& line) {
   const std::string file =
       machine.disk.files.flip_bit(draws_about(seed_, Topic::plan_line, line.stream).fork(1));
   if (file.empty()) return;
-  say(name_of(fault.node), "damages", "a bit of " + file);
+  say(fault.node, "damages", "a bit of " + file);
   count(Fault::bit_flip);
   machine.damaged = true;
 }
@@ -202,6 +202,7 @@ void World<S>::act(const Restore& restore, const Line&) {
 template <System S>
 void World<S>::act(const Move& mistake, const Line&) {
   ++moves_;
+  assign_addresses();
   count(Fault::move);
   for (std::uint32_t i = 1; i <= cluster_.nodes; ++i) {
     start_anew(core::NodeId{i}, mistake.down, "to be moved");

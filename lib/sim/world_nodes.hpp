@@ -55,7 +55,7 @@ void World<S>::start_node(core::NodeId id) {
   machine.room = true;
   host.peers.clear();
   core_of(id).emplace(config_of(id), draws.next());
-  say(name_of(id), "starts", "incarnation " + std::to_string(start.incarnation));
+  say(id, "starts", "incarnation " + std::to_string(start.incarnation));
   deliver(id, std::move(start));
   if (cluster_.disk) {
     tend_disk(id);
@@ -77,7 +77,7 @@ typename World<S>::P::Config World<S>::config_of(core::NodeId id) {
 template <System S>
 void World<S>::cannot_start(core::NodeId id, const disk::Error& error) {
   Machine& machine = node(id).machine;
-  say(name_of(id), "fails", "to start: " + error.what);
+  say(id, "fails", "to start: " + error.what);
   const bool sync_failed = machine.disk.files.sync_failed();
   const bool half_done = !machine.disk.files.has_power();
   machine.disk.close();
@@ -100,7 +100,7 @@ template <System S>
 void World<S>::stop_node(core::NodeId id, const Downfall& downfall, std::string_view why) {
   NodeType& host = node(id);
   Machine& machine = host.machine;
-  say(name_of(id), "stops", why);
+  say(id, "stops", why);
   ++crashes_;
   ++machine.epoch;
   machine.power = Power::off;
@@ -144,11 +144,17 @@ void World<S>::on(const CrashInSync& event) {
 // ---- Turns --------------------------------------------------------------------------------------
 
 template <System S>
-void World<S>::deliver(core::NodeId id, Input input) {
-  NodeType& host = node(id);
-  host.inbox.push_back(std::move(input));
+template <class I>
+void World<S>::deliver(core::NodeId id, I&& input) {
+  node(id).inbox.emplace_back(std::forward<I>(input));
+  wake_for_input(id);
+}
+
+template <System S>
+void World<S>::wake_for_input(core::NodeId id) {
+  const NodeType& host = node(id);
   if (host.in_turn) return;
-  core::Prng draws = node_draws(seed_, id, NodeTopic::turn, host.machine.turns);
+  core::Prng draws = host.turn_draws.fork(host.machine.turns);
   wake(id, now_ + core::Duration(draws.between(0, conditions_.turn_max.count())));
 }
 
@@ -167,12 +173,12 @@ void World<S>::on(const Wake& event) {
   if (host.in_turn) return;  // the end of the turn sees to what has come meanwhile
   if (machine.alarm.paused(now_)) return wake(event.node, now_);
   const core::Now clocks = machine.clock.read(now_);
-  core::Prng draws = node_draws(seed_, event.node, NodeTopic::turn, machine.turns++).fork(1);
+  core::Prng draws = host.turn_draws.fork(machine.turns++).fork(1);
   const std::uint64_t most = 1 + draws.below(conditions_.batch_max);
   if (machine.pause_inside == core::Duration(0)) return run_turn(event.node, clocks, most);
   host.in_turn = Turn{clocks, most};
   count(Fault::pause);
-  say(name_of(event.node), "pauses", "after reading its clocks");
+  say(event.node, "pauses", "after reading its clocks");
   after(std::exchange(machine.pause_inside, core::Duration(0)),
         RunSteps{event.node, event.epoch, machine.turns});
 }
@@ -192,13 +198,16 @@ template <System S>
 void World<S>::run_turn(core::NodeId id, const core::Now& now, std::uint64_t most) {
   NodeType& host = node(id);
   core::Ready<P> ready;
+  ready.messages.reserve(cluster_.nodes - 1);
   const std::uint64_t steps_before = host.steps;
   for (; most > 0 && !host.inbox.empty(); --most) {
-    Input input = std::move(host.inbox.front());
+    Input& input = host.inbox.front();
+    const bool goes_on = !is_let_in(id, input) || step_core(id, now, input, ready);
     host.inbox.pop_front();
-    if (is_let_in(id, input) && !step_core(id, now, input, ready)) return;
+    if (!goes_on) return;
   }
-  step_timer(id, now, ready);
+  auto timer = core_of(id)->next_timeout();
+  if (timer && *timer <= now.mono) timer = step_timer(id, now, ready);
   if (over_) return;
   if (host.steps != steps_before) {
     trace(ready);
@@ -208,7 +217,6 @@ void World<S>::run_turn(core::NodeId id, const core::Now& now, std::uint64_t mos
   if (over_ || host.machine.power != Power::on) return;
   if (has_events()) report_state(id);
   if (!host.inbox.empty()) return wake(id, now_ + core::Duration(1));
-  const auto timer = core_of(id)->next_timeout();
   if (timer) wake(id, host.machine.clock.when(*timer));
 }
 
@@ -232,7 +240,7 @@ bool World<S>::is_let_in(core::NodeId id, Input& input) {
   if (node(id).machine.door.template admits<P>(input)) return true;
   const auto& refused = std::get<core::Receive<P>>(input);
   const auto why = node(id).machine.door.objection(refused.from, *refused.badge);
-  say(name_of(id), "refuses", name_of(refused.from) + ": it " + std::string(core::reason(*why)));
+  say(id, "refuses", name_of(refused.from) + ": it " + std::string(core::reason(*why)));
   return false;
 }
 
@@ -243,7 +251,7 @@ bool World<S>::step_core(core::NodeId id, const core::Now& now, const Input& inp
   constexpr std::uint64_t steps_between_sweeps = 256;
   NodeType& host = node(id);
   Core& core = *core_of(id);
-  say(name_of(id), "takes", input);
+  say(id, "takes", input);
   core.step(now, input, ready);
   host.machine.door.hear(ready);
   ++host.steps;
@@ -258,16 +266,17 @@ bool World<S>::step_core(core::NodeId id, const core::Now& now, const Input& inp
   return !over_;
 }
 
+/// Returns the core's next timeout, unless the run is over.
 template <System S>
-void World<S>::step_timer(core::NodeId id, const core::Now& now, core::Ready<P>& ready) {
-  const auto due = core_of(id)->next_timeout();
-  if (!due || *due > now.mono) return;
-  if (!step_core(id, now, core::Timeout{}, ready)) return;
+std::optional<core::Instant> World<S>::step_timer(core::NodeId id, const core::Now& now,
+                                                  core::Ready<P>& ready) {
+  if (!step_core(id, now, core::Timeout{}, ready)) return {};
   const auto next = core_of(id)->next_timeout();
   if (next && *next <= now.mono) {
     contract(id, "handled a timeout at " + to_text(now.mono) + " and set the next for " +
                      to_text(*next) + ", which is not later");
   }
+  return next;
 }
 
 // ---- What a core wants done ---------------------------------------------------------------------
@@ -275,12 +284,12 @@ void World<S>::step_timer(core::NodeId id, const core::Now& now, core::Ready<P>&
 template <System S>
 void World<S>::carry_out(core::NodeId id, core::Ready<P>& ready) {
   if (ready.peers) {
-    say(name_of(id), "connects", "to " + std::to_string(ready.peers->size()) + " peers");
+    say(id, "connects", "to " + std::to_string(ready.peers->size()) + " peers");
     node(id).peers = *ready.peers;
   }
   for (const core::Write<P>& wanted : ready.writes) write(id, wanted);
   for (const core::Load& load : ready.loads) {
-    say(name_of(id), "reads", load);
+    say(id, "reads", load);
     after(conditions_.sync_min, ReadDone{id, node(id).machine.epoch, load});
   }
   for (core::Send<P>& message : ready.messages) send(id, message);
@@ -299,7 +308,7 @@ void World<S>::write(core::NodeId id, const core::Write<P>& write) {
                             std::to_string(next.value) + " comes next");
   }
   ++next.value;
-  say(name_of(id), "writes", write);
+  say(id, "writes", write);
   if (cluster_.disk) {
     disk::RawWrite raw = disk::to_raw(write);
     if (frees_its_log<S>) machine.use.write(raw);
@@ -422,17 +431,23 @@ void World<S>::on(const ReadDone& event) {
 
 // ---- Messages between nodes ---------------------------------------------------------------------
 
+/// In a system without addresses they are empty, and every peer is found.
+template <System S>
+void World<S>::assign_addresses() {
+  addresses_.resize(cluster_.nodes);
+  if constexpr (requires(core::NodeId id) { S::address(id, moves_); }) {
+    for (std::uint32_t i = 1; i <= cluster_.nodes; ++i)
+      addresses_[i - 1] = S::address(core::NodeId{i}, moves_);
+  }
+}
+
 /// Whether it stays connected to the other, at an address where that is.
 template <System S>
 bool World<S>::knows_the_way(core::NodeId from, core::NodeId to) {
   return std::ranges::any_of(node(from).peers, [&](const core::Peer& peer) {
-    if constexpr (requires { S::address(to, moves_); }) {
-      const bool is_there =
-          !knows_disks || peer.address.empty() || peer.address.starts_with(S::address(to, moves_));
-      return peer.id == to && is_there;
-    } else {
-      return peer.id == to;
-    }
+    if (peer.id != to) return false;
+    return !knows_disks || peer.address.empty() ||
+           peer.address.starts_with(addresses_[to.value - 1]);
   });
 }
 
@@ -443,9 +458,9 @@ void World<S>::send(core::NodeId id, core::Send<P>& message) {
     return contract(id, "sends a message to node " + std::to_string(to.value) +
                             ", which is not another node of the cluster");
   }
-  say(name_of(id), "sends", message);
+  say(id, "sends", message);
   if (!knows_the_way(id, to) && !knows_the_way(to, id)) {
-    return say(name_of(id), "drops", "a message: it is not connected to " + name_of(to));
+    return say(id, "drops", "a message: it is not connected to " + name_of(to));
   }
   const Machine& machine = node(id).machine;
   const core::Badge badge{machine.disk_id, machine.door.cluster()};
@@ -471,9 +486,9 @@ void World<S>::send(core::NodeId id, core::Send<P>& message) {
 }
 
 template <System S>
-void World<S>::on(const Arrive<P>& event) {
+void World<S>::on(Arrive<P>&& event) {
   const MessageId id{event.from, event.to, event.lane, event.number};
-  if (const auto delay = network_.take_delay(id)) return after(*delay, event);
+  if (const auto delay = network_.take_delay(id)) return after(*delay, std::move(event));
   if (network_.is_dropped(id)) {
     report("lost", id);
     count(Fault::loss);
@@ -490,7 +505,7 @@ void World<S>::on(const Arrive<P>& event) {
   }
   if (node(event.to).machine.power != Power::on) return report("lost", id);
   report("arrive", id);
-  core::Receive<P> received{event.from, event.message};
+  core::Receive<P> received{event.from, std::move(event.message)};
   if (knows_disks) received.badge = event.badge;
   deliver(event.to, std::move(received));
 }
@@ -506,13 +521,13 @@ void World<S>::reply(core::NodeId id, core::Reply<P>& reply) {
                             std::to_string(reply.session.value) +
                             ", which is unknown or already has a response");
   }
-  say(name_of(id), "replies", reply);
+  say(id, "replies", reply);
   send_down(reply.session, core::Answer<Q>{reply.request, std::move(reply.result)});
 }
 
 template <System S>
 void World<S>::push(core::NodeId id, const core::Push<P>& push) {
-  say(name_of(id), "pushes", push);
+  say(id, "pushes", push);
   for (const core::SessionId session : push.sessions) {
     const Link* link = this->link(session);
     if (link == nullptr || link->node != id || !link->node_open) continue;
@@ -525,7 +540,7 @@ template <System S>
 void World<S>::close_session(core::NodeId id, core::SessionId session) {
   Link* link = this->link(session);
   if (link == nullptr || link->node != id || !link->node_open) return;
-  say(name_of(id), "closes", "session " + std::to_string(session.value));
+  say(id, "closes", "session " + std::to_string(session.value));
   link->node_open = false;
   link->open_at_node.clear();
   if (cluster_.confirms_closes) deliver(id, core::Closed{session});

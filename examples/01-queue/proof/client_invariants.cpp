@@ -1,6 +1,7 @@
 #include "client_invariants.hpp"
 
 #include <algorithm>
+#include <array>
 #include <chrono>
 
 #include "client_wire.hpp"
@@ -22,9 +23,10 @@ const R* result_in(const std::expected<Result, core::CallError>& answer) {
 }
 
 bool is_overload(const Refused* refused) {
-  const std::set reasons{Refusal::queue_full, Refusal::too_many_queues, Refusal::too_many_keys,
-                         Refusal::too_many_waiting, Refusal::too_many_leases};
-  return refused != nullptr && reasons.contains(refused->reason);
+  constexpr std::array reasons{Refusal::queue_full, Refusal::too_many_queues,
+                               Refusal::too_many_keys, Refusal::too_many_waiting,
+                               Refusal::too_many_leases};
+  return refused != nullptr && std::ranges::count(reasons, refused->reason) > 0;
 }
 
 /// `sent` may have a key where `wanted` has none.
@@ -156,7 +158,8 @@ void ClientInvariants::on_leased(const Sent& sent, const Answer& answer) {
 }
 
 void ClientInvariants::on_ended(const Sent& sent, const Answer& answer) {
-  const std::uint32_t failures = std::ranges::max(sent.duties, {}, &Duty::failures).failures + 1;
+  const std::uint32_t failures =
+      std::ranges::max_element(sent.duties, {}, &Duty::failures)->failures + 1;
   const auto* acked = result_in<Acked>(answer);
   for (const Duty& duty : sent.duties) {
     if (!answer) {
@@ -185,24 +188,25 @@ Lease ClientInvariants::next_poll() const {
           config_.wait_ms};
 }
 
-auto ClientInvariants::discharge(const Command& command, bool is_ask) -> std::optional<Duty> {
+/// Moves the duty that `command` fulfills to `sent`. Returns false if there is none.
+bool ClientInvariants::discharge(const Command& command, bool is_ask, Sent& sent) {
   const auto duty = std::ranges::find_if(duties_, [&](const Duty& one) {
     if (one.is_ask != is_ask || one.command.index() != command.index() || !is_active(one))
       return false;
-    if (!is_ask && std::holds_alternative<Lease>(command)) return command == Command(next_poll());
+    if (!is_ask && std::holds_alternative<Lease>(command))
+      return std::get<Lease>(command) == next_poll();
     if (!is_ask && std::holds_alternative<Enqueue>(command))
       return is_same_enqueue(one.command, command);
     return one.command == command;
   });
-  if (duty == duties_.end()) return {};
+  if (duty == duties_.end()) return false;
   if (now_ < duty->earliest) {
     broken("client-pauses", config_.name + " " + phrase_of(command) + " " +
                                 sim::to_text(duty->earliest - now_) + " too early, after " +
                                 counted(duty->failures, "failure"));
   }
-  Duty done = std::move(*duty);
-  duties_.erase(duty);
-  return done;
+  sent.duties.splice(sent.duties.end(), duties_, duty);
+  return true;
 }
 
 void ClientInvariants::on_call(const core::Call<ClientProtocol>& call,
@@ -210,25 +214,23 @@ void ClientInvariants::on_call(const core::Call<ClientProtocol>& call,
   const auto wrong = [&](const std::string& why) {
     broken("client-asks", config_.name + " " + phrase_of(call.command) + why);
   };
-  std::vector<std::optional<Duty>> duties{discharge(call.command, true)};
+  Sent sent{{}, now_, now_ + milliseconds(config_.call_timeout_ms)};
+  if (const auto* poll = std::get_if<Lease>(&call.command))
+    sent.deadline += milliseconds(poll->wait_ms);
+  bool is_due = discharge(call.command, true, sent);
   const auto* acks = std::get_if<AckMany>(&call.command);
-  if (!duties.front() && acks != nullptr && !acks->held.empty()) {
-    duties.clear();
+  if (!is_due && acks != nullptr && !acks->held.empty()) {
     std::set<TaskId> tasks;
     for (const Holding& held : acks->held) {
-      duties.push_back(discharge(Ack{acks->queue, held}, false));
+      discharge(Ack{acks->queue, held}, false, sent);
       if (!tasks.insert(held.task).second) wrong(", and names a task twice");
     }
     if (tasks.size() > config_.max_acks) wrong(", which exceeds max_acks");
-  } else if (!duties.front()) {
-    duties = {discharge(call.command, false)};
+    is_due = sent.duties.size() == acks->held.size();
+  } else if (!is_due) {
+    is_due = discharge(call.command, false, sent);
   }
-  const auto* poll = std::get_if<Lease>(&call.command);
-  Sent sent{{}, now_, now_ + milliseconds(config_.call_timeout_ms + (poll ? poll->wait_ms : 0))};
-  for (const auto& duty : duties) {
-    if (!duty || !is_connected_) return wrong(", which is not due");
-    sent.duties.push_back(*duty);
-  }
+  if (!is_due || !is_connected_) return wrong(", which is not due");
   Duty& first = sent.duties.front();
   if (const auto* enqueue = std::get_if<Enqueue>(&call.command); enqueue && !first.is_ask) {
     for (std::size_t i = 0; i < enqueue->tasks.size(); ++i) {

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <list>
 #include <map>
 #include <optional>
 #include <set>
@@ -34,7 +35,7 @@ class ClientInvariants : public sim::Judge {
   };
 
   struct Sent {
-    std::vector<Duty> duties;  // several for an AckMany
+    std::list<Duty> duties;  // several for an AckMany
     core::Instant at;
     core::Instant deadline;
   };
@@ -48,7 +49,7 @@ class ClientInvariants : public sim::Judge {
   void retry(Duty duty, const Answer& answer, std::uint32_t failures);
   void extend_later(const Holding& held, core::Instant sent_at);
   void on_call(const core::Call<ClientProtocol>& call, std::set<std::string>& keys);
-  std::optional<Duty> discharge(const Command& command, bool is_ask);
+  bool discharge(const Command& command, bool is_ask, Sent& sent);
   bool is_active(const Duty& duty) const;
   Lease next_poll() const;
   void check_timer(const ClientReady& ready, const Client& client);
@@ -58,7 +59,7 @@ class ClientInvariants : public sim::Judge {
   bool is_connected_ = false;
   bool is_reconnecting_ = false;
   bool is_resting_ = false;
-  std::vector<Duty> duties_ = {{Lease{}}};
+  std::list<Duty> duties_ = {{Lease{}}};
   std::map<core::RequestId, Sent> sent_;
   std::set<LeaseToken> working_;   // begun, and not ended by the program
   std::uint32_t busy_ = 0;         // begun, and not reported as finished

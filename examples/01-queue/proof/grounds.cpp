@@ -2,7 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
-#include <string_view>
+#include <utility>
 
 namespace queue {
 
@@ -19,9 +19,11 @@ struct Grounds : Situation {
   }
   void name(const std::string& text) {
     when(text.empty() || text.size() > config.max_name_bytes || text[0] == '.', Refusal::bad_name);
-    constexpr std::string_view allowed =
-        "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_.";
-    when(text.find_first_not_of(allowed) != std::string::npos, Refusal::bad_name);
+    const auto is_allowed = [](char c) {
+      const bool is_letter = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
+      return is_letter || (c >= '0' && c <= '9') || c == '-' || c == '_' || c == '.';
+    };
+    when(!std::ranges::all_of(text, is_allowed), Refusal::bad_name);
   }
   void stores_in(const std::string& queue) {
     when(!has_room, Refusal::no_room);
@@ -108,7 +110,7 @@ struct Grounds : Situation {
 std::set<Refusal> grounds_for(const Command& command, const Situation& situation) {
   Grounds grounds{situation};
   std::visit(grounds, command);
-  return grounds.found;
+  return std::move(grounds.found);
 }
 
 std::uint32_t key_wait_ms(const Enqueue& command, const Situation& situation) {

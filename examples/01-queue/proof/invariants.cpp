@@ -55,16 +55,16 @@ void Invariants::check(const Queue& broker, const Input& input, Writes writes,
   const auto* persisted = std::get_if<core::Persisted>(&input);
   if (persisted != nullptr && persisted->lane == core::Lane::control) on_durable(persisted->seq);
 
-  std::vector<Record> records;
+  std::vector<const Record*> records;
   for (const core::Write<Protocol>& write : writes) {
     if (write.lane != core::Lane::control) continue;
     unsynced_.emplace_back(now_, write);
     last_write_ = write.seq;
-    records.insert(records.end(), write.records.begin(), write.records.end());
+    log_bytes_ += bytes_in(write.records);
+    for (const Record& record : write.records) records.push_back(&record);
   }
-  log_bytes_ += bytes_in(records);
   auto record = records.begin();
-  for (; record != records.end() && is_expiry(*record); ++record) take_record(*record, nullptr);
+  for (; record != records.end() && is_expiry(**record); ++record) take_record(**record, nullptr);
   Pending* current = nullptr;
   if (const auto* request = std::get_if<core::Request<Protocol>>(&input)) {
     const Command& command = request->command;
@@ -80,7 +80,7 @@ void Invariants::check(const Queue& broker, const Input& input, Writes writes,
       arrived.key_wait_ms = key_wait_ms(std::get<Enqueue>(command), situation);
     current = &pending_.emplace_back(std::move(arrived));
   }
-  for (; record != records.end(); ++record) take_record(*record, current);
+  for (; record != records.end(); ++record) take_record(**record, current);
   if (found()) return;
   if (current != nullptr) check_complete(*current);
   check_state(broker, records, start != nullptr);
@@ -100,8 +100,12 @@ void Invariants::on_start(const Queue& broker, const core::Recovered<Protocol>& 
   }
   on_durable(last_write_);
   unsynced_.clear();
-  durable_.restart(now_.mono, broker);
-  log_ = durable_;
+  for (const auto& [at, write] : synced_) {
+    for (const Record& record : write.records) at_start_.apply(at, record);
+  }
+  synced_.clear();
+  at_start_.restart(now_.mono, broker);
+  log_ = at_start_;
   has_room_ = true;
   pending_.clear();
   snapshot_.reset();
@@ -111,8 +115,7 @@ void Invariants::on_start(const Queue& broker, const core::Recovered<Protocol>& 
 
 void Invariants::on_durable(core::WriteSeq last) {
   for (; !unsynced_.empty() && unsynced_.front().second.seq <= last; unsynced_.pop_front()) {
-    const auto& [at, write] = unsynced_.front();
-    for (const Record& record : write.records) durable_.apply(at, record);
+    synced_.push_back(std::move(unsynced_.front()));
   }
   last_durable_ = std::max(last_durable_, last);
 }
@@ -120,24 +123,18 @@ void Invariants::on_durable(core::WriteSeq last) {
 // ---- State --------------------------------------------------------------------------------------
 
 /// Compares the tasks that changed, and now and then everything.
-void Invariants::check_state(const Queue& broker, const std::vector<Record>& records,
+void Invariants::check_state(const Queue& broker, const std::vector<const Record*>& records,
                              bool has_started) {
-  const LoggedTask* due = next_due_ ? log_.find(*next_due_) : nullptr;
-  if (has_started || !records.empty() || (due != nullptr && due->until <= now_.mono)) {
-    due = nullptr;
-    for (const auto& [id, task] : log_.tasks) {
-      const bool has_deadline = task.is_held() || task.is_delayed(now_.mono);
-      if (has_deadline && (due == nullptr || task.until < due->until)) due = &task;
-    }
-    next_due_ = due == nullptr ? std::nullopt : std::optional(due->info.task);
-  }
-  if (due != nullptr && due->until <= now_.mono) {
-    broken("written-as-told", name_of(due->token) + " of " + name_of(due->info.task) +
+  const auto is_overdue = [&] { return next_due_ && next_due_->at <= now_.mono; };
+  if (has_started || !records.empty() || is_overdue()) next_due_ = log_.next_due(now_.mono);
+  if (is_overdue()) {
+    const LoggedTask& due = log_.tasks.at(next_due_->task);
+    broken("written-as-told", name_of(due.token) + " of " + name_of(due.info.task) +
                                   " has ended, but nothing was logged");
   }
   std::optional<std::string> wrong;
-  for (const Record& record : records) {
-    if (const auto id = task_in(record); id && !wrong) {
+  for (const Record* record : records) {
+    if (const auto id = task_in(*record); id && !wrong) {
       wrong = log_.difference(broker, *id, now_.mono);
     }
   }
@@ -153,16 +150,15 @@ void Invariants::check_state(const Queue& broker, const std::vector<Record>& rec
 
 void Invariants::check_deadlines(const Queue& broker) {
   std::optional<core::Instant> first;
-  const LoggedTask* task = next_due_ ? log_.find(*next_due_) : nullptr;
-  if (task != nullptr) first = task->until;
+  if (next_due_) first = next_due_->at;
   for (const Pending& poll : pending_) {
     if (!poll.polls_until || (first && *first <= *poll.polls_until)) continue;
     first = poll.polls_until;
-    task = nullptr;
   }
   if (broker.next_timeout() == first) return;
   std::string cause = first ? ", when a long poll ends" : "";
-  if (task != nullptr) {
+  if (next_due_ && next_due_->at == first) {
+    const LoggedTask* task = log_.find(next_due_->task);
     cause = ", when the " + seconds(task->length) + (task->is_held() ? " lease" : " delay") +
             " of " + name_of(task->info.task) + " ends";
   }
@@ -172,12 +168,13 @@ void Invariants::check_deadlines(const Queue& broker) {
 
 /// Held tasks come first and then delayed ones, both by deadline, and then the rest by ID.
 void Invariants::check_dashboard(const Queue& broker) {
+  const std::size_t most = steps_ / 128 % 16;
   std::set<std::tuple<int, core::Instant, TaskId>> order;
   for (const auto& [id, task] : log_.tasks) {
     const int rank = task.is_held() ? 0 : (task.is_delayed(now_.mono) ? 1 : 2);
+    if (rank == 2 && order.size() >= most) continue;  // all of those come before it
     order.emplace(rank, rank < 2 ? task.until : core::Instant(), id);
   }
-  const std::size_t most = steps_ / 128 % 16;
   std::vector<TaskInfo> expected;
   for (const auto& [rank, until, id] : order) {
     if (expected.size() < most) expected.push_back(log_.tasks.at(id).view(now_.mono));
@@ -233,7 +230,7 @@ void Invariants::check_snapshots(const Input& input, Writes writes) {
 }
 
 /// Starts another broker from the snapshot, with a wall clock so early that nothing has expired.
-void Invariants::check_recovery(const Snapshot& snapshot) {
+void Invariants::check_recovery(Snapshot snapshot) {
   Queue broker(config_, 0);
   const auto step = [&](const Input& input) {
     Ready ready;
@@ -241,8 +238,8 @@ void Invariants::check_recovery(const Snapshot& snapshot) {
     return ready.replies.empty() ? Result() : ready.replies.back().result;
   };
   core::Start<Protocol> start{{}, last_token_.incarnation + 1};
-  start.recovered.snapshot = snapshot.records;
-  step(start);
+  start.recovered.snapshot = std::move(snapshot.records);
+  step(std::move(start));
   const LoggedState& state = snapshot.state;
   auto wrong = state.difference(broker, snapshot.at);
   if (!wrong) wrong = broker.check_invariants(true);

@@ -5,10 +5,12 @@
 
 #include <cstdint>
 #include <deque>
+#include <list>
 #include <optional>
 #include <set>
 #include <span>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -21,7 +23,7 @@ class Invariants : public sim::Judge {
  public:
   using Writes = std::span<const core::Write<Protocol>>;
 
-  explicit Invariants(const Config& config) : config_(config), log_(config), durable_(config) {}
+  explicit Invariants(const Config& config) : config_(config), log_(config), at_start_(config) {}
 
   /// `broker` has taken `input`, and added `writes` and `replies`.
   void check(const Queue& broker, const Input& input, Writes writes,
@@ -55,11 +57,12 @@ class Invariants : public sim::Judge {
   // invariants.cpp: steps, restarts, the timer and snapshots.
   void on_start(const Queue& broker, const core::Recovered<Protocol>& recovered);
   void on_durable(core::WriteSeq last);
-  void check_state(const Queue& broker, const std::vector<Record>& records, bool has_started);
+  void check_state(const Queue& broker, const std::vector<const Record*>& records,
+                   bool has_started);
   void check_deadlines(const Queue& broker);
   void check_dashboard(const Queue& broker);
   void check_snapshots(const Input& input, Writes writes);
-  void check_recovery(const Snapshot& snapshot);
+  void check_recovery(Snapshot snapshot);
 
   // invariants_records.cpp: what may be logged.
   void take_record(const Record& record, Pending* current);
@@ -72,7 +75,7 @@ class Invariants : public sim::Judge {
   void check_complete(Pending& pending);
   void skip_known_keys(const Enqueue& command, Enqueued& reply) const;
   bool can_take(const Pending& poll, const std::string& queue) const;
-  void require_record(const Record& actual, const Record& expected, const std::string& why = "");
+  void require_record(const Record& actual, const Record& expected, std::string_view why = {});
 
   // invariants_replies.cpp: what may be replied, and when.
   Result success_of(const Command& command) const;
@@ -85,14 +88,16 @@ class Invariants : public sim::Judge {
   std::uint64_t steps_ = 0;
   bool has_room_ = true;
   LoggedState log_;
-  LoggedState durable_;
+  LoggedState at_start_;  // when the broker last started
+  // The writes since then. The durable ones are applied to at_start_ only at the next start.
+  std::deque<std::pair<core::Now, core::Write<Protocol>>> synced_;
   std::deque<std::pair<core::Now, core::Write<Protocol>>> unsynced_;
   core::WriteSeq last_write_;
   core::WriteSeq last_durable_;
   LeaseToken last_token_;
-  std::vector<Pending> pending_;    // in order of arrival
-  std::optional<TaskId> next_due_;  // the task whose lease or delay ends first
-  std::uint64_t log_bytes_ = 0;     // since the last snapshot began
+  std::list<Pending> pending_;  // in order of arrival
+  std::optional<Deadline> next_due_;
+  std::uint64_t log_bytes_ = 0;  // since the last snapshot began
   std::optional<Snapshot> snapshot_;
   std::uint64_t short_backoffs_ = 0;  // in a row
 };

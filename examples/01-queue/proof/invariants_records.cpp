@@ -14,11 +14,12 @@
 namespace queue {
 
 void Invariants::require_record(const Record& actual, const Record& expected,
-                                const std::string& why) {
+                                std::string_view why) {
   if (actual == expected) return;
   const std::string name(actual.index() == expected.index() ? wire::name_of(actual) : "logged");
   broken("written-as-told",
-         "the " + name + " record " + contrast(sim::to_text(actual), sim::to_text(expected)) + why,
+         "the " + name + " record " + contrast(sim::to_text(actual), sim::to_text(expected)) +
+             std::string(why),
          task_in(expected).transform([](TaskId task) { return task.value; }));
 }
 
@@ -60,23 +61,25 @@ void Invariants::check_expiry(const Record& record) {
 void Invariants::check_failed_attempt(const Record& record, const LoggedTask& task,
                                       ReturnReason reason) {
   const TaskInfo& info = task.info;
-  const std::string used = ". The task has used " + std::to_string(info.attempts) + " of " +
-                           counted(info.max_attempts, "attempt") + " and " +
-                           std::to_string(task.hops) + " of " + counted(config_.max_hops, "hop");
+  const auto require = [&](const Record& expected) {
+    if (record == expected) return;
+    require_record(record, expected,
+                   ". The task has used " + std::to_string(info.attempts) + " of " +
+                       counted(info.max_attempts, "attempt") + " and " + std::to_string(task.hops) +
+                       " of " + counted(config_.max_hops, "hop"));
+  };
   if (info.attempts < info.max_attempts) {
     const auto* returned = std::get_if<TaskReturned>(&record);
     const std::uint32_t delay_ms = returned != nullptr ? returned->delay_ms : 0;
-    require_record(record, TaskReturned{info.task, reason, now_.wall, delay_ms}, used);
+    require(TaskReturned{info.task, reason, now_.wall, delay_ms});
     if (returned != nullptr) check_backoff(*returned, info.attempts);
     return;
   }
   const std::string to = log_.settings_of(info.queue).dead_letters_to;
   const bool stays = to.empty() || task.hops >= config_.max_hops ||
                      log_.is_one_queue_too_many(to) || log_.is_full(to, 1);
-  require_record(record,
-                 stays ? Record(TaskFailed{info.task, reason, now_.wall})
-                       : Record(TaskMoved{info.task, to, reason}),
-                 used);
+  require(stays ? Record(TaskFailed{info.task, reason, now_.wall})
+                : Record(TaskMoved{info.task, to, reason}));
 }
 
 void Invariants::check_backoff(const TaskReturned& record, std::uint32_t attempts) {
@@ -107,14 +110,16 @@ bool Invariants::can_take(const Pending& poll, const std::string& queue) const {
 /// The oldest available task goes to the request that has just arrived, or else to the oldest poll.
 void Invariants::check_lease(const TaskLeased& record, Pending* current) {
   const LoggedTask* task = log_.find(record.task);
-  const std::string lease = "the broker leased " + name_of(record.task) + " to " + record.worker;
+  const auto lease = [&] {
+    return "the broker leased " + name_of(record.task) + " to " + record.worker;
+  };
   if (task == nullptr || !task->is_available(now_.mono)) {
     const bool is_early = task != nullptr && task->is_delayed(now_.mono);
-    return broken(
-        is_early ? "pause-kept" : "one-live-lease",
-        lease + (is_early ? " with " + sim::to_text(task->until - now_.mono) + " of its delay left"
-                          : ", which was not pending"),
-        record.task.value);
+    return broken(is_early ? "pause-kept" : "one-live-lease",
+                  lease() + (is_early ? " with " + sim::to_text(task->until - now_.mono) +
+                                            " of its delay left"
+                                      : ", which was not pending"),
+                  record.task.value);
   }
   const std::string& queue = task->info.queue;
   Pending* poll = current != nullptr && can_take(*current, queue) ? current : nullptr;
@@ -122,10 +127,10 @@ void Invariants::check_lease(const TaskLeased& record, Pending* current) {
     if (poll == nullptr && can_take(other, queue)) poll = &other;
   }
   if (poll == nullptr) {
-    return broken("written-as-told", lease + ", but no valid request had room for it");
+    return broken("written-as-told", lease() + ", but no valid request had room for it");
   }
   if (record.lease <= last_token_) {
-    broken("stale-lease-refused", lease + " with " + name_of(record.lease) + " after " +
+    broken("stale-lease-refused", lease() + " with " + name_of(record.lease) + " after " +
                                       name_of(last_token_) + "; expected a higher token");
   }
   last_token_ = record.lease;

@@ -105,7 +105,7 @@ void Invariants::check_replies(std::span<const Reply> replies) {
                       " was durable");
     }
     const auto* refused = std::get_if<Refused>(&reply.result);
-    Result expected = one->success;
+    Result& expected = one->success;
     if (!one->grounds.empty()) {
       const bool is_true = refused != nullptr && one->grounds.contains(refused->reason);
       const Refusal reason = is_true ? refused->reason : *one->grounds.begin();

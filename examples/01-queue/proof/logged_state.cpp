@@ -21,7 +21,32 @@ TaskInfo LoggedTask::view(core::Instant now) const {
 // ---- Records ------------------------------------------------------------------------------------
 
 QueueInfo& LoggedState::open(const std::string& queue) {
-  return queues.try_emplace(queue, QueueInfo{queue, settings_of(queue), {}}).first->second;
+  if (const auto found = queues.find(queue); found != queues.end()) return found->second;
+  return queues.emplace(queue, QueueInfo{queue, settings_of(queue), {}}).first->second;
+}
+
+std::uint32_t LoggedState::number_of(const std::string& name) const {
+  return static_cast<std::uint32_t>(std::ranges::find(names_, name) - names_.begin());
+}
+
+/// To be called whenever the task has been changed, added or removed.
+void LoggedState::summarize(TaskId id) {
+  auto place = std::ranges::lower_bound(summaries_, id, {}, &Summary::id);
+  if (place == summaries_.end() || place->id != id) place = summaries_.emplace(place);
+  const LoggedTask* task = find(id);
+  if (task == nullptr) {
+    summaries_.erase(place);
+    return;
+  }
+  const auto intern = [&](const std::string& name) {
+    const std::uint32_t number = number_of(name);
+    if (number == names_.size()) names_.push_back(name);
+    return number;
+  };
+  const TaskInfo& info = task->info;
+  const bool has_end = task->is_held() || info.not_before;
+  *place = {id, has_end ? task->until : core::Instant::min(), intern(info.queue),
+            info.worker ? intern(*info.worker) : UINT32_MAX, info.state};
 }
 
 void LoggedState::apply(const core::Now& now, const Record& record) {
@@ -29,13 +54,15 @@ void LoggedState::apply(const core::Now& now, const Record& record) {
     open(set->queue).settings = set->settings;
   } else if (const auto* use = std::get_if<KeyUsed>(&record)) {
     keys.push_back(*use);
-    by_key_[{use->queue, use->key}] = use->task;
+    by_key_[use->queue][use->key] = use->task;
   } else if (const auto* forgotten = std::get_if<KeysForgotten>(&record)) {
     for (std::uint64_t i = 0; i < forgotten->count; ++i, keys.pop_front()) {
-      by_key_.erase({keys.front().queue, keys.front().key});
+      by_key_[keys.front().queue].erase(keys.front().key);
     }
   } else {
-    apply_to(tasks[task_in(record).value_or(TaskId{})], now, record);
+    const TaskId id = task_in(record).value_or(TaskId{});
+    apply_to(tasks[id], now, record);
+    summarize(id);
   }
 }
 
@@ -120,6 +147,7 @@ void LoggedState::restart(core::Instant last_step, const Queue& broker) {
     if (!task.has_waited || actual == broker.tasks().end()) continue;
     if (!std::holds_alternative<Queue::Delayed>(actual->second.place)) task.until = now.mono;
   }
+  for (const auto& [id, task] : tasks) summarize(id);
 }
 
 // ---- Queries ------------------------------------------------------------------------------------
@@ -131,8 +159,10 @@ const LoggedTask* LoggedState::find(TaskId id) const {
 
 std::optional<TaskId> LoggedState::task_of_key(const std::string& queue,
                                                const std::string& key) const {
-  const auto found = by_key_.find({queue, key});
-  return found == by_key_.end() ? std::nullopt : std::optional(found->second);
+  const auto of_queue = by_key_.find(queue);
+  if (of_queue == by_key_.end()) return {};
+  const auto found = of_queue->second.find(key);
+  return found == of_queue->second.end() ? std::nullopt : std::optional(found->second);
 }
 
 Settings LoggedState::settings_of(const std::string& queue) const {
@@ -143,25 +173,37 @@ Settings LoggedState::settings_of(const std::string& queue) const {
 
 std::optional<TaskId> LoggedState::oldest_available(const std::string& queue,
                                                     core::Instant now) const {
-  for (const auto& [id, task] : tasks) {
-    if (task.is_available(now) && task.info.queue == queue) return id;
+  const std::uint32_t number = number_of(queue);
+  for (const Summary& task : summaries_) {
+    if (task.state == TaskState::pending && task.until <= now && task.queue == number)
+      return task.id;
   }
   return {};
+}
+
+std::optional<Deadline> LoggedState::next_due(core::Instant now) const {
+  const Summary* first = nullptr;
+  for (const Summary& task : summaries_) {
+    const bool has_deadline = task.state == TaskState::processing || now < task.until;
+    if (has_deadline && (first == nullptr || task.until < first->until)) first = &task;
+  }
+  return first == nullptr ? std::nullopt : std::optional(Deadline{first->until, first->id});
 }
 
 std::uint64_t LoggedState::leases_left(const std::string& worker) const {
   std::uint64_t in_all = config_.max_leases;
   std::uint64_t own = config_.max_leases_per_worker;
-  for (const auto& [id, task] : tasks) {
-    if (!task.is_held()) continue;
-    --in_all;
-    if (task.info.worker == worker) --own;
+  const std::uint32_t number = number_of(worker);
+  for (const Summary& task : summaries_) {
+    in_all -= task.state == TaskState::processing ? 1 : 0;
+    own -= task.worker == number ? 1 : 0;
   }
   return std::min(in_all, own);
 }
 
 bool LoggedState::is_full(const std::string& queue, std::uint64_t new_tasks) const {
-  for (const auto& [id, task] : tasks) new_tasks += task.info.queue == queue ? 1 : 0;
+  const std::uint32_t number = number_of(queue);
+  for (const Summary& task : summaries_) new_tasks += task.queue == number ? 1 : 0;
   return new_tasks > settings_of(queue).max_length;
 }
 
@@ -196,7 +238,9 @@ std::optional<std::string> LoggedState::difference(const Queue& broker, TaskId i
   if (logged == nullptr) return "has " + name_of(id) + ", which its log does not have";
   if (found == broker.tasks().end()) return "lacks " + name_of(id) + ", which its log has";
   const Queue::Task& actual = found->second;
-  if (const TaskInfo info = broker.info(id, actual); info != logged->view(now)) {
+  const TaskInfo info = broker.info(id, actual);
+  const bool has_ended_delay = logged->info.not_before && !logged->is_delayed(now);
+  if (has_ended_delay ? info != logged->view(now) : info != logged->info) {
     return contrast(sim::to_text(info), sim::to_text(logged->view(now)));
   }
   if (actual.hops != logged->hops) {
@@ -214,6 +258,7 @@ std::optional<std::string> LoggedState::difference(const Queue& broker, core::In
     if (auto wrong = difference(broker, id, now)) return wrong;
   }
   for (const auto& [id, task] : broker.tasks()) {
+    if (broker.tasks().size() == tasks.size()) break;  // it has all logged tasks, and so no other
     if (!tasks.contains(id)) return difference(broker, id, now);
   }
   Queues actual;

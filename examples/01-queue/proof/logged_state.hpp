@@ -7,7 +7,7 @@
 #include <map>
 #include <optional>
 #include <string>
-#include <utility>
+#include <vector>
 
 #include "queue.hpp"
 
@@ -29,6 +29,11 @@ struct LoggedTask {
   TaskInfo view(core::Instant now) const;
 };
 
+struct Deadline {
+  core::Instant at;
+  TaskId task;
+};
+
 class LoggedState {
  public:
   explicit LoggedState(const Config& config) : config_(config) {}
@@ -42,6 +47,8 @@ class LoggedState {
   std::optional<TaskId> task_of_key(const std::string& queue, const std::string& key) const;
   Settings settings_of(const std::string& queue) const;
   std::optional<TaskId> oldest_available(const std::string& queue, core::Instant now) const;
+  /// The earliest end of a lease or of a running delay.
+  std::optional<Deadline> next_due(core::Instant now) const;
   /// How many more tasks the worker may lease.
   std::uint64_t leases_left(const std::string& worker) const;
   bool is_full(const std::string& queue, std::uint64_t new_tasks) const;
@@ -61,11 +68,25 @@ class LoggedState {
   TaskId last_task;
 
  private:
+  /// What the frequent queries need of a task. These are much faster to scan than `tasks`.
+  struct Summary {
+    TaskId id;
+    core::Instant until;       // the end of its lease or delay; the earliest instant if it has none
+    std::uint32_t queue = 0;   // see number_of()
+    std::uint32_t worker = 0;  // UINT32_MAX unless it is held
+    TaskState state = TaskState::pending;
+  };
+
+  /// The position of a name in `names_`, or the size of that if it is unknown.
+  std::uint32_t number_of(const std::string& name) const;
+  void summarize(TaskId id);
   QueueInfo& open(const std::string& queue);
   void apply_to(LoggedTask& task, const core::Now& now, const Record& record);
 
   Config config_;
-  std::map<std::pair<std::string, std::string>, TaskId> by_key_;
+  std::map<std::string, std::map<std::string, TaskId>> by_key_;  // by queue, then key
+  std::vector<Summary> summaries_;                               // in the order of `tasks`
+  std::vector<std::string> names_;                               // of queues and workers
 };
 
 }  // namespace queue

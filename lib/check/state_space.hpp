@@ -17,7 +17,8 @@ template <Model M>
 class StateSpace final : public Space {
  public:
   StateId number_of(const typename M::State& state) {
-    const auto [known, is_first] = numbers_.insert({state, static_cast<StateId>(states_.size())});
+    const auto [known, is_first] =
+        numbers_.try_emplace(state, static_cast<StateId>(states_.size()));
     if (is_first) states_.push_back(&known->first);
     return known->second;
   }
@@ -30,7 +31,7 @@ class StateSpace final : public Space {
     step.called = operation.called;
     step.returned = operation.returned;
     const auto next_kind = static_cast<std::uint32_t>(kinds_.size());
-    step.kind = kinds_.insert({operation.action, next_kind}).first->second;
+    step.kind = kinds_.try_emplace(operation.action, next_kind).first->second;
     if constexpr (HintingModel<M>) {
       step.reads = M::is_read(operation.action);
       if (const auto needs = M::needs(operation.action)) step.needs = number_of(*needs);

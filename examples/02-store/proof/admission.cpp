@@ -18,7 +18,9 @@ std::optional<std::string> Admission::on_step(core::NodeId id, const core::Input
   const bool writes = is_forward || (request != nullptr && query_of(request->command).writes);
   const std::uint64_t waiting = node.waiting;
   std::uint64_t backlog = 0;
-  for (const auto& [seq, bytes] : node.unsaved) backlog += bytes;
+  if (request != nullptr || is_forward) {
+    for (const auto& [seq, bytes] : node.unsaved) backlog += bytes;
+  }
   const bool is_behind = backlog >= limits_.max_unsaved_bytes;
 
   bool is_busy = false;

@@ -72,14 +72,14 @@ Wrong Answers::answer(core::Instant at, sim::ClientId client,
 Wrong Answers::see_value(const std::string& key, const Version& version,
                          const std::optional<core::Bytes>& value) {
   const auto [known, is_new] = values_.try_emplace({key, version}, value);
-  const std::string name = key + " " + to_text(version);
-  if (known->second != value) return name + " was returned with two different values";
+  const auto name = [&] { return key + " " + to_text(version); };
+  if (known->second != value) return name() + " was returned with two different values";
   const auto wrote_it = [&](const Call& call) {
     const Put* put = std::get_if<Put>(&call.command);
     return put != nullptr && put->key == key && put->value == value;
   };
-  if (!is_new || !value || std::ranges::any_of(calls_, wrote_it)) return {};
-  return name + " has a value that no client wrote";
+  if (!is_new || !value || std::any_of(calls_.rbegin(), calls_.rend(), wrote_it)) return {};
+  return name() + " has a value that no client wrote";
 }
 
 Wrong Answers::outcome(sim::ClientId client, const Learned& learned) {

@@ -96,7 +96,7 @@ void Rules::on_durable(core::NodeId node, const std::vector<Record>& records) {
 }
 
 Rules::Writes& Rules::writes_of(const std::string& key, const std::optional<core::Bytes>& value) {
-  return writes_[{key, value ? std::optional(std::string(value->view())) : std::nullopt}];
+  return writes_[{key, value}];
 }
 
 /// For an entry that is durable or in a reply. The version of any other may still be reused.
@@ -104,16 +104,18 @@ void Rules::check_entry(core::NodeId node, const Entry& entry) {
   if (entry.version == Version{} && !entry.value) return;
   const auto [known, is_new] = values_.try_emplace({entry.key, entry.version}, entry.value);
   if (!is_new && known->second == entry.value) return;
-  const std::string claim = label(entry.key, entry.version) + " is " + value_label(entry.value) +
-                            " according to " + label(node);
+  const auto claim = [&] {
+    return label(entry.key, entry.version) + " is " + value_label(entry.value) + " according to " +
+           label(node);
+  };
   Writes& writes = writes_of(entry.key, entry.value);
   if (writes.requested == 0) {
     const std::string actual = is_new ? "" : "; that version is " + value_label(known->second);
-    report(Rule::validity, claim + ", but no client wrote that" + actual);
+    report(Rule::validity, claim() + ", but no client wrote that" + actual);
   } else if (!is_new) {
-    report(Rule::unique_versions, claim + ", but was " + value_label(known->second) + " before");
+    report(Rule::unique_versions, claim() + ", but was " + value_label(known->second) + " before");
   } else if (++writes.versions + writes.rejected > writes.requested) {
-    report_repeated(claim, entry, writes);
+    report_repeated(claim(), entry, writes);
   }
   writes.last_version = entry.version;
 }

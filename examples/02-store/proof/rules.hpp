@@ -93,7 +93,7 @@ class Rules {
 
   std::map<std::pair<core::SessionId, core::RequestId>, OpenRequest> requests_;
   std::map<std::pair<std::string, Version>, std::optional<core::Bytes>> values_;
-  std::map<std::pair<std::string, std::optional<std::string>>, Writes> writes_;
+  std::map<std::pair<std::string, std::optional<core::Bytes>>, Writes> writes_;
   std::map<std::string, Version> acknowledged_;  // the highest in a reply at quorum or all
 
   bool is_rebootstrapping_ = false;

@@ -39,7 +39,8 @@ void Invariants::check(const Step& step) {
   if (step.received<TimeoutNow>() != nullptr && raft.current_term() != before.term) ++transfers_;
   check_new_entries(step, before);
   if (raft.commit_index() > before.commit_index) check_commit(step, before);
-  check_members(step, before);
+  const bool has_new_members = raft.members() != before.members;
+  check_members(step, before, has_new_members);
   check_timer(step, before);
   track_request(step, before);
   check_admission(step, before);
@@ -52,10 +53,10 @@ void Invariants::check(const Step& step) {
   check_compaction(step, before);
   check_log_growth(step, before);
   track_log_end(step, before);
-  remember(step, before);
+  remember(step, before, has_new_members);
 }
 
-void Invariants::remember(const Step& step, Before& before) {
+void Invariants::remember(const Step& step, Before& before, bool has_new_members) {
   const Raft& raft = step.raft;
   const auto* append = step.received<AppendEntries>();
   if (std::holds_alternative<core::Start<Protocol>>(step.input) ||
@@ -68,7 +69,7 @@ void Invariants::remember(const Step& step, Before& before) {
   before.election_deadline = raft.election_deadline();
   before.last_entry = step.last_entry();
   before.commit_index = raft.commit_index();
-  if (before.members != raft.members()) {
+  if (has_new_members) {
     before.members = raft.members();
     before.match_index.clear();
     for (const core::Peer& member : everyone(before.members)) before.match_index[member.id] = 0;

@@ -127,7 +127,7 @@ class Invariants : public sim::Judge {
 
   // invariants.cpp
   void report(Rule rule, const Step& step, const std::string& what);
-  static void remember(const Step& step, Before& before);
+  static void remember(const Step& step, Before& before, bool has_new_members);
   void check_timer(const Step& step, const Before& before);
   void check_vote(const Step& step, const Before& before);
   void check_new_leader(const Step& step, const Before& before);
@@ -151,7 +151,7 @@ class Invariants : public sim::Judge {
   void check_state(const Step& step);
 
   // invariants_members.cpp
-  void check_members(const Step& step, Before& before);
+  void check_members(const Step& step, Before& before, bool has_new_members);
   void check_new_members(const Step& step, const Before& before);
   void check_changed(const Step& step, const ChangeMembers& change, Index after);
 

@@ -67,8 +67,10 @@ void Invariants::check_new_entries(const Step& step, const Before& before) {
   const Index checked = std::max(log.base_index(), has_grown ? before.last_entry.index : 0);
   for (Index index = checked + 1; index <= log.last_index(); ++index) {
     const Position position{log.term_at(index), index};
-    const std::pair entry(log.term_at(index - 1), log.at(index).payload);
-    if (entries_.try_emplace(position, entry).first->second == entry) continue;
+    const Term previous = log.term_at(index - 1);
+    const Payload& payload = log.at(index).payload;
+    const auto& known = entries_.try_emplace(entries_.end(), position, previous, payload)->second;
+    if (known.first == previous && known.second == payload) continue;
     report(Rule::log_matching, step,
            "has " + label(position) + " with a different command or predecessor than other nodes");
   }

@@ -16,23 +16,23 @@ MemberRole role_in(const Members& members, core::NodeId node) {
 }
 
 /// The latest configuration in the log, or else in what its snapshot covers; index 0 if none.
-std::pair<Index, Members> latest_in(const Log& log, const std::map<Index, Members>& committed) {
+std::pair<Index, const Members*> latest_in(const Log& log,
+                                           const std::map<Index, Members>& committed) {
   for (Index index = log.last_index(); index > log.base_index(); --index) {
-    if (const auto* members = std::get_if<Members>(&log.at(index).payload))
-      return {index, *members};
+    if (const auto* members = std::get_if<Members>(&log.at(index).payload)) return {index, members};
   }
   const auto after = committed.upper_bound(log.base_index());
   if (after == committed.begin()) return {};
-  return *std::prev(after);
+  return {std::prev(after)->first, &std::prev(after)->second};
 }
 
 }  // namespace
 
-void Invariants::check_members(const Step& step, Before& before) {
+void Invariants::check_members(const Step& step, Before& before, bool has_new_members) {
   const Raft& raft = step.raft;
-  if (step.last_entry() != before.last_entry || raft.members() != before.members) {
-    const auto [index, members] = latest_in(raft.log(), configurations_);
-    if (index != raft.members_index() || (index > 0 && members != raft.members())) {
+  if (step.last_entry() != before.last_entry || has_new_members) {
+    const auto [index, latest] = latest_in(raft.log(), configurations_);
+    if (index != raft.members_index() || (index > 0 && *latest != raft.members())) {
       report(Rule::latest_configuration, step,
              "uses a configuration from " + index_label(raft.members_index()) +
                  " instead of the one at " + index_label(index) + "; its snapshot ends at " +
@@ -58,7 +58,10 @@ void Invariants::check_members(const Step& step, Before& before) {
   }
   if (!std::holds_alternative<core::Timeout>(step.input)) return;  // often enough, and much cheaper
   std::set<core::NodeId> needed = {raft.self()};
-  for (const core::Peer& member : everyone(raft.members())) needed.insert(member.id);
+  const Members& members = raft.members();
+  for (const auto* group : {&members.voters, &members.outgoing, &members.learners}) {
+    for (const core::Peer& member : *group) needed.insert(member.id);
+  }
   for (const core::NodeId node : raft.newcomers()) needed.insert(node);
   if (needed == before.peers) return;
   report(Rule::connected_members, step,

@@ -32,8 +32,8 @@ void Invariants::track_request(const Step& step, Before& before) const {
   const auto open = [&](const RequestKey& key, const Command& command) {
     const Position entry = step.last_entry() == before.last_entry ? Position{} : step.last_entry();
     const bool at_leader = before.role == Role::leader;
-    before.requests.insert(
-        {key, {command, step.now, at_leader, committed_.size(), before.round, entry, {}}});
+    before.requests.emplace(
+        key, Request{command, step.now, at_leader, committed_.size(), before.round, entry, {}});
   };
   const auto confirm = [&](const auto* reply) {
     if (reply == nullptr || reply->term != step.raft.current_term()) return;
@@ -116,7 +116,9 @@ void Invariants::check_lease(const Step& step, Before& before) {
   if (raft.role() != Role::leader) return;
   if (is_confirmed(before.round + 1)) lease.until = step.now + raft.election_timeout();  // alone
   for (const auto& [round, sent] : lease.rounds) {
-    if (is_confirmed(round)) lease.until = std::max(lease.until, sent + raft.election_timeout());
+    if (sent + raft.election_timeout() <= lease.until) continue;
+    if (!is_confirmed(round)) break;  // nor is any later one
+    lease.until = sent + raft.election_timeout();
   }
 }
 

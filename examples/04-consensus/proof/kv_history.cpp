@@ -77,9 +77,10 @@ std::optional<std::string> History::see_values(Values& values) const {
   for (std::size_t i = 0; i < calls_.size(); ++i) {
     const Call& call = calls_[i];
     const auto see = [&](Version version, const check::Value& value) {
-      const bool agrees = values.insert({{call.key, version}, value}).first->second == value;
-      const std::size_t first = first_seen_by.insert({{call.key, version}, i}).first->second;
-      if (agrees || wrong) return;
+      const auto [known, is_new] = values.try_emplace({call.key, version}, value);
+      if (is_new) first_seen_by.emplace(known->first, i);
+      if (known->second == value || wrong) return;
+      const std::size_t first = first_seen_by.at(known->first);
       wrong = "clients saw two different values of " + call.key + " with version " +
               std::to_string(version) + ": " +
               (version == 0 ? "that version means no value" : describe_call(first)) + ", but " +

@@ -116,7 +116,8 @@ void Rules::on_receive(core::NodeId node, core::NodeId from, const Message& mess
     } else {
       process.may_reject = true;
     }
-    for (const Entry& entry : append->entries) self.entries.insert({entry.term, ++index});
+    for (const Entry& entry : append->entries)
+      self.entries.insert(self.entries.end(), {entry.term, ++index});
   } else if (const auto* ack = std::get_if<Appended>(&message)) {
     on_ack(node, from, *ack);
   } else if (const auto* snapshot = std::get_if<InstallSnapshot>(&message)) {
@@ -133,7 +134,8 @@ void Rules::on_durable(core::NodeId node, const std::vector<Record>& records) {
       self.durable_votes.insert({state->current_term, state->voted_for});
     } else if (const auto* log = std::get_if<LogFrom>(&record)) {
       Index index = log->first;
-      for (const Entry& entry : log->entries) self.durable_entries.insert({entry.term, index++});
+      for (const Entry& entry : log->entries)
+        self.durable_entries.insert(self.durable_entries.end(), {entry.term, index++});
     } else if (const auto* head = std::get_if<SnapshotHead>(&record)) {
       self.snapshot = std::max(self.snapshot, head->last_included_index);
     }

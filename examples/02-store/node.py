@@ -56,7 +56,7 @@ class Node:
         self.id: int = config["self"]
         self.nodes: list[int] = [member["id"] for member in config["members"]]
         self.is_forming = config.get("new_cluster", False)  # until all nodes have the same copies
-        self.now = 0  # of this step
+        self.now = self.wall = 0  # of this step
         self.ready: Json = {}  # what it wants done
 
         # What this node has on disk.
@@ -93,7 +93,7 @@ class Node:
         self.snapshot: Json = {}  # in progress: the last write that it covers, and the last key saved
 
     def answer(self, told: Json) -> Json:
-        self.now = int(told["now"]["mono"])
+        self.now, self.wall = int(told["now"]["mono"]), int(told["now"]["wall"])
         self.ready = {name: [] for name in ("writes", "loads", "messages", "replies", "pushes", "closes")}
         self.step(told["input"])
         return {"ready": self.ready, "next_timeout": str(self.beat_at)}
@@ -126,6 +126,7 @@ class Node:
         last = disk["last_control"]
         self.position |= {"incarnation": start["incarnation"], "recovered": last, "acknowledged": last}
         self.last_number = int(start["incarnation"]) << 32  # so that no number is used twice
+        self.last_number += self.wall % 2**31  # a restored disk repeats its incarnation
         self.last_write = int(disk["last_control"])
         self.last_bulk_write = int(disk["last_bulk"])
         self.beat_at = self.steady_since = self.now

@@ -47,6 +47,7 @@ class Node {
   private nodes: number[];
   private isForming: boolean; // a new cluster, until all nodes have the same copies
   private now = 0; // of this step
+  private wall = 0;
   private ready: Json = {}; // what it wants done
 
   // What this node has on disk.
@@ -97,6 +98,7 @@ class Node {
 
   answer({ now, input }: Json): Json {
     this.now = Number(now.mono);
+    this.wall = Number(now.wall);
     this.ready = { writes: [], loads: [], messages: [], replies: [], pushes: [], closes: [] };
     this.step(input);
     return { ready: this.ready, next_timeout: String(this.beatAt) };
@@ -121,6 +123,7 @@ class Node {
     this.position.incarnation = start.incarnation;
     this.position.recovered = this.position.acknowledged = disk.last_control;
     this.lastNumber = Number(start.incarnation) * 2 ** 32; // so that no number is used twice
+    this.lastNumber += this.wall % 2 ** 31; // a restored disk repeats its incarnation
     this.lastWrite = Number(disk.last_control);
     this.lastBulkWrite = Number(disk.last_bulk);
     this.beatAt = this.steadySince = this.now;

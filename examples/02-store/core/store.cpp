@@ -13,7 +13,7 @@ namespace store {
 void Store::step(const core::Now& now, const Input& input, Ready& ready) noexcept {
   now_ = now.mono;
   std::visit(core::Overloaded{
-                 [&](const core::Start<Protocol>& start) { on_start(start, ready); },
+                 [&](const core::Start<Protocol>& start) { on_start(now, start, ready); },
                  [&](const core::Receive<Protocol>& received) {
                    on_receive(received.from, received.message, ready);
                  },
@@ -32,12 +32,14 @@ void Store::step(const core::Now& now, const Input& input, Ready& ready) noexcep
              input);
 }
 
-void Store::on_start(const core::Start<Protocol>& start, Ready& ready) {
+void Store::on_start(const core::Now& now, const core::Start<Protocol>& start, Ready& ready) {
   core::require(last_number_ == 0, "a core starts once");
   disk_ = start.disk;
   // So that no number is used twice, not even by an emptied disk, which counts its starts anew.
   const std::uint64_t disk = disk_.value_or(core::DiskId{}).value;
   last_number_ = ((disk << 16) + start.incarnation) << 32;
+  // A restored disk repeats an incarnation, and a late reply must not match a new request.
+  last_number_ += static_cast<std::uint64_t>(now.wall.time_since_epoch().count()) % (1U << 31);
   for (const Record& record : start.recovered.snapshot) take(record);
   for (const core::Write<Protocol>& write : start.recovered.log) {
     for (const Record& record : write.records) {

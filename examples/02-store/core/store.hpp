@@ -110,7 +110,7 @@ class Store {
   };
 
   // Inputs.
-  void on_start(const core::Start<Protocol>& start, Ready& ready);
+  void on_start(const core::Now& now, const core::Start<Protocol>& start, Ready& ready);
   void on_receive(core::NodeId from, const Message& message, Ready& ready);
   void on_message(core::NodeId from, const Message& message, Ready& ready);
   void on_persisted(const core::Persisted& persisted, Ready& ready);

@@ -12,7 +12,7 @@ void Sessions::step(const core::Now& now, const Input& input, Ready& ready) {
   now_ = now.mono;
   std::visit(
       core::Overloaded{
-          [&](const core::Start<Protocol>& start) { on_start(start, ready); },
+          [&](const core::Start<Protocol>& start) { on_start(now, start, ready); },
           [&](const core::Receive<Protocol>& received) { on_letter(received.message, ready); },
           [&](const core::Request<Protocol>& request) {
             on_command({request.session, request.request}, request.command, ready);
@@ -25,10 +25,12 @@ void Sessions::step(const core::Now& now, const Input& input, Ready& ready) {
       input);
 }
 
-void Sessions::on_start(const core::Start<Protocol>& start, Ready& ready) {
+void Sessions::on_start(const core::Now& now, const core::Start<Protocol>& start, Ready& ready) {
   incarnation_ = start.incarnation;
-  // No number is used twice, even though a new disk restarts the incarnations.
-  last_question_ = (incarnation_ << 32) + start.disk.value_or(core::DiskId{}).value / 2;
+  // A new or restored disk repeats an incarnation, so the clock picks where in its range to begin.
+  // Otherwise a late answer to the earlier run could match a new question.
+  const auto wall_us = static_cast<std::uint64_t>(now.wall.time_since_epoch().count());
+  last_question_ = (incarnation_ << 32) + wall_us % (1U << 31);
   reported_at_ = now_;
   report_at_ = now_;
   ready.peers = {config_.members.front()};

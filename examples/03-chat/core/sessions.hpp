@@ -88,7 +88,7 @@ class Sessions {
     core::Instant deadline;
   };
 
-  void on_start(const core::Start<Protocol>& start, Ready& ready);
+  void on_start(const core::Now& now, const core::Start<Protocol>& start, Ready& ready);
   void on_timeout(Ready& ready);
 
   // What clients ask.

@@ -86,5 +86,26 @@ TEST_F(ChatServer, TellsTheBrokerWhichLogSeenRefersTo) {
   EXPECT_EQ(log_forwarded_for(2), log);
 }
 
+TEST(RestoredChatServer, IgnoresAnAnswerToARequestFromBeforeTheRestore) {
+  const Config config{.self = core::NodeId{2}, .members = {{core::NodeId{1}, "broker"}}};
+  core::Start<Protocol> start;  // the same in both runs, because the disk was rolled back
+  start.incarnation = 2;
+  core::Now now;
+  const auto start_and_read = [&](Sessions& server, const std::string& room) {
+    Ready ready;
+    server.step(now, start, ready);
+    server.step(now, core::Request<Protocol>{{1}, {1}, Read{room, {}}}, ready);
+    return std::get<Forward>(ready.messages.at(0).message).question;
+  };
+  Sessions before(config, 0);
+  const Answer late{start_and_read(before, "alps"), Refused{"alps", {}, Refusal::invalid}};
+  now.wall += std::chrono::seconds(3);
+  Sessions restored(config, 0);
+  start_and_read(restored, "andes");
+  Ready ready;
+  restored.step(now, core::Receive<Protocol>{core::NodeId{1}, late}, ready);
+  EXPECT_TRUE(ready.replies.empty());
+}
+
 }  // namespace
 }  // namespace chat

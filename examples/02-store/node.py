@@ -125,8 +125,7 @@ class Node:
             self.is_forming, self.positions = True, [UNSEEN] * len(self.nodes)
         last = disk["last_control"]
         self.position |= {"incarnation": start["incarnation"], "recovered": last, "acknowledged": last}
-        self.last_number = int(start["incarnation"]) << 32  # so that no number is used twice
-        self.last_number += self.wall % 2**31  # a restored disk repeats its incarnation
+        self.last_number = (int(start["incarnation"]) << 32) + self.wall % 2**31  # unique, even after a restore
         self.last_write = int(disk["last_control"])
         self.last_bulk_write = int(disk["last_bulk"])
         self.beat_at = self.steady_since = self.now

@@ -23,6 +23,7 @@ constinit sim::BlockPool<4096> pool;
 
 }  // namespace
 
+// NOLINTBEGIN(cppcoreguidelines-no-malloc): these functions are what containers allocate with
 void* operator new(std::size_t bytes) {
   if (void* const block = pool.allocate(bytes)) return block;
   void* const block = std::malloc(std::max<std::size_t>(bytes, 1));
@@ -33,5 +34,6 @@ void* operator new(std::size_t bytes) {
 void operator delete(void* block) noexcept {
   if (!pool.release(block)) std::free(block);
 }
+// NOLINTEND(cppcoreguidelines-no-malloc)
 
 void operator delete(void* block, std::size_t) noexcept { operator delete(block); }

@@ -424,7 +424,7 @@ void World<S>::happen(core::Instant when, Happening&& event) {
     return;
   }
   // The handler gets its own object, because it may schedule an event into the same slot.
-  std::visit([this]<class E>(E& held) { this->on(E(std::move(held))); }, event);
+  std::visit([this](auto held) { this->on(std::move(held)); }, std::move(event));
   if (has_events()) tell_noted();
 }
 

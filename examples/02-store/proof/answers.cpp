@@ -1,6 +1,7 @@
 #include "answers.hpp"
 
 #include <algorithm>
+#include <ranges>
 #include <variant>
 
 #include "check/linearizability.hpp"
@@ -78,7 +79,7 @@ Wrong Answers::see_value(const std::string& key, const Version& version,
     const Put* put = std::get_if<Put>(&call.command);
     return put != nullptr && put->key == key && put->value == value;
   };
-  if (!is_new || !value || std::any_of(calls_.rbegin(), calls_.rend(), wrote_it)) return {};
+  if (!is_new || !value || std::ranges::any_of(std::views::reverse(calls_), wrote_it)) return {};
   return name() + " has a value that no client wrote";
 }
 

@@ -1,6 +1,7 @@
 """What is printed is short, a page ends with the way on, and what nobody has written yet says so."""
 
 import itertools
+import re
 from pathlib import Path
 from urllib.parse import urlsplit
 
@@ -15,6 +16,8 @@ TRANSCRIPT_LINES = 8
 LISTING_LINES = 25
 NEXT = "## Next"
 TO_COME = " (to come)"
+HEADER_RULE = re.compile(r"[ >]*(\| *:?-+:? *)+\|")
+EMPTY_CELL = re.compile(r"(?<!\\)\| *\|")
 
 
 def check_sizes(root: Path, page: Page) -> list[Problem]:
@@ -42,6 +45,16 @@ def _printed(lines: list[str]) -> list[str]:
     typed = {i for i, line in enumerate(lines) if line.startswith(PROMPT)}
     typed |= {i + 1 for i in range(len(lines)) if lines[i].endswith("\\")}
     return [line for i, line in enumerate(lines) if i not in typed and line != GAP]
+
+
+def check_tables(root: Path, page: Page) -> list[Problem]:
+    """A screen reader names each cell by its column's heading."""
+    where = page.path.relative_to(root).as_posix()
+    return [
+        Problem(where, number, "table", "a column has no heading")
+        for number, (line, below) in enumerate(zip(page.lines, page.prose[1:], strict=False), start=1)
+        if HEADER_RULE.match(below) and EMPTY_CELL.search(line)
+    ]
 
 
 def check_next(root: Path, pages: dict[str, Page], sessions: Sessions) -> list[Problem]:

@@ -128,6 +128,13 @@ class Shape(SampleChapter):
         self.replace(PAGE, "About 44 minutes: 3 to read", "About 41 minutes: 0 to read")
         self.assertEqual(self.problems(), [])
 
+    def test_a_table_column_without_a_heading(self):
+        table = "\n| Property | `raft` |\n|---|--:|\n| | yes |\n\n"
+        self.replace(PAGE, "## Exercises\n", f"{table}## Exercises\n")
+        self.assertEqual(self.problems(), [])
+        self.replace(PAGE, "| Property |", "| |")
+        self.assert_finds("table", "no heading")
+
     def test_a_page_without_a_way_on(self):
         self.replace(PAGE, "## Next", "## The end")
         self.assert_finds("next", "what comes?")

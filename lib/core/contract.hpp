@@ -65,8 +65,8 @@ struct Peer {
 
 // ---- What a core can learn about the outside world: one Input per step --------------------------
 
-/// Always the first. `incarnation` counts the starts of this node, on disk where it has one:
-/// whatever must be unique across restarts is built from it, never from random numbers.
+/// Always the first. `incarnation` counts this node's starts, on disk where it has one. Ids that
+/// must be unique across restarts use it, not random numbers. A restored backup repeats it.
 template <class P>
 struct Start {
   Recovered<P> recovered;

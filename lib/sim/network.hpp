@@ -104,7 +104,7 @@ class Network {
     std::variant<Partition, OneWay, Bridge, ClientPartition> kind;
   };
   struct Link {
-    core::Prng draws;  // forked for each message
+    core::Prng draws{0};  // forked for each message
     std::uint64_t sent = 0;
     std::uint64_t next_expected = 0;
   };

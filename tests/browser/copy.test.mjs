@@ -16,6 +16,8 @@ test('every copied command of a chapter is one that a capture runs', async (t) =
   const book = await open();
   t.after(() => book.close());
   const page = await book.page();
+  // Captures start exercises in C++. languages.test.mjs checks the flag that other languages add.
+  await page.addInitScript(() => location.protocol === 'http:' && localStorage.setItem('course-language', 'cpp'));
   const copied = [];
   for (const chapter of rows.join(' ').match(/\S+(?=\.md)/g)) {
     await visit(page, `/${chapter}.html`);

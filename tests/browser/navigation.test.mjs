@@ -47,17 +47,20 @@ test('the sidebar leads to every chapter and marks the one that is open', async 
   assert.deepEqual(trouble(page), []);
 });
 
-test('the links of the introduction lead to every chapter of the sessions', async () => {
+test('the links of the introduction lead to every session and design chapter, in order', async () => {
   const page = await book.page();
   await visit(page, '/introduction.html');
   const linked = await page
     .locator('main .map a')
     .evaluateAll((links) => links.map((a) => new URL(a.href).pathname));
   const rows = readFileSync(new URL('../../tools/book/sessions.txt', import.meta.url), 'utf8');
-  const pages = rows.match(/^session .*$/gm).flatMap((row) => row.split(' ').slice(2));
+  const pages = rows
+    .match(/^(session |beyond design\/).*$/gm)
+    .flatMap((row) => row.match(/\S+(?=\.md)/g))
+    .map((name) => `/${name}.html`);
   assert.deepEqual(
     linked,
-    pages.map((page) => `/${page.replace(/\.md$/, '.html')}`),
+    CHAPTERS.map(({ url }) => url).filter((url) => pages.includes(url)),
   );
 });
 

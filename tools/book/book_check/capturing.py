@@ -23,6 +23,8 @@ COMMAND_TAKES_AT_MOST_S = 1800  # a program that hangs must not hang the whole o
 UNTIL_TIMEOUT_S = 90  # an `until` waits for a running system, never for a build
 ASK_AGAIN_S = 0.2
 PORTS_OF_A_SYSTEM = 20
+# Printed only when a run or a build takes long: by the simulator, ./lab and the exercise tool.
+PROGRESS = re.compile(r"progress: .*|  .* \.\.\. \d+ s|The first run also builds the checker: .*|  step \d+ of \d+")
 SYSTEMS = ("tools/book/system.toml", "examples/*/system*.toml")
 
 
@@ -240,7 +242,7 @@ def _command(
     if interrupted and status in (-signal.SIGINT, 128 + signal.SIGINT):
         status = 0
     lines = place.as_told(output).splitlines()
-    return status, [line.rstrip() for line in lines if not line.startswith("progress: ")]  # only on a slow machine
+    return status, [line.rstrip() for line in lines if not PROGRESS.fullmatch(line)]
 
 
 @contextmanager

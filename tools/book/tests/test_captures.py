@@ -27,6 +27,17 @@ class Transcripts(SampleChapter):
         self.replace(KEPT, "hello\nworld\n", "hello\n")
         self.assert_finds("capture", "a fresh run says 'world' here")
 
+    def test_progress_on_a_slow_machine_is_left_out(self):
+        lines = [
+            "progress: 2 of 50 seeds",
+            "  building sim: 3 of 9 ... 10 s",
+            "The first run also builds the checker: 9 steps.",
+            "  step 3 of 9",
+            "done",
+        ]
+        self.write(SPEC, "print " + "; ".join(f"echo '{line}'" for line in lines) + "\n")
+        self.assertEqual(capturing.fresh(self.root, captures.read(self.root, "greeting")).text, "done\n")
+
     def test_one_that_is_not_there(self):
         self.write("tools/book/captures/other.txt", "run echo\n")
         self.assert_finds("capture", "is not there")

@@ -13,10 +13,13 @@ RECORD = ".workload"  # in a reader's folder: the workload that it is for
 FILES = {CPP: "node.cpp", "python": "node.py", "typescript": "node.ts"}
 # For each type of workload.toml: its name and an empty value, in Python, TypeScript and C++.
 TYPES = {
+    "bool": (("bool", "False"), ("boolean", "false"), ("bool", "false")),
     "int": (("int", "0"), ("number", "0"), ("std::int64_t", "0")),
     "string": (("str", '""'), ("string", '""'), ("std::string", '""')),
     "ints": (("list[int]", "[]"), ("number[]", "[]"), ("std::vector<std::int64_t>", "{}")),
     "strings": (("list[str]", "[]"), ("string[]", "[]"), ("std::vector<std::string>", "{}")),
+    "array": (("list[object]", "[]"), ("unknown[]", "[]"), ("lab::Json", "lab::Json::array()")),
+    "object": (("dict[str, object]", "{}"), ("Record<string, unknown>", "{}"), ("lab::Json", "lab::Json::object()")),
     "json": (("object", "None"), ("unknown", "null"), ("lab::Json", "{}")),
 }
 
@@ -63,6 +66,12 @@ def commented(text: str) -> str:
     return textwrap.fill(text, 100, initial_indent="// ", subsequent_indent="// ")
 
 
+def reply_values(request: Body, reply: Body, language: int) -> list[tuple[str, str]]:
+    """Each field is empty, except for an array that the request also has: a reply must repeat a transaction's steps."""
+    return [(name, f"request.{name}" if kind == request.fields.get(name) == "array" else TYPES[kind][language][1])
+            for name, kind in reply.fields.items()]
+
+
 def in_python(workload: Workload) -> str:
     def declared(body: Body) -> str:
         fields = [f"    {name}{'_' * keyword.iskeyword(name)}: {TYPES[kind][0][0]}"
@@ -70,7 +79,7 @@ def in_python(workload: Workload) -> str:
         return "\n".join(["@dataclass", f"class {body.name}:", *(fields or ["    pass"])]) + "\n\n\n"
 
     def case(request: Body, reply: Body) -> str:
-        values = ", ".join(f"{name}={TYPES[kind][0][1]}" for name, kind in reply.fields.items())
+        values = ", ".join(f"{name}={value}" for name, value in reply_values(request, reply, 0))
         return f"            case {request.name}():\n                self.reply(caller, {reply.name}({values}))\n"
 
     return f'''"""{workload.about}"""
@@ -100,15 +109,20 @@ run(MyNode)
 
 
 def in_typescript(workload: Workload) -> str:
-    def literal(body: Body, separator: str, part: int) -> str:
-        fields = [f"{name}: {TYPES[kind][1][part]}" for name, kind in body.fields.items()]
-        return "{ " + separator.join([f'type: "{body.type}"', *fields]) + " }"
+    def literal(body: Body, separator: str, fields: list[tuple[str, str]]) -> str:
+        return "{ " + separator.join([f'type: "{body.type}"', *map(": ".join, fields)]) + " }"
+
+    def declared(body: Body) -> str:
+        return literal(body, "; ", [(name, TYPES[kind][1][0]) for name, kind in body.fields.items()])
 
     def union(bodies: list[Body]) -> str:
-        return "".join(f"\n  | {literal(body, '; ', 0)}" for body in bodies)
+        return "".join(f"\n  | {declared(body)}" for body in bodies)
 
-    cases = "".join(f'      case "{request.type}":\n        this.reply(caller, {literal(reply, ", ", 1)});\n'
-                    "        break;\n" for request, reply in workload.calls)
+    def case(request: Body, reply: Body) -> str:
+        value = literal(reply, ", ", reply_values(request, reply, 1))
+        return f'      case "{request.type}":\n        this.reply(caller, {value});\n        break;\n'
+
+    cases = "".join(case(*call) for call in workload.calls)
     return f"""{commented(workload.about)}
 import {{ type Caller, Node, run }} from "./node_support.ts";
 
@@ -117,7 +131,7 @@ type Request ={union([request for request, _ in workload.calls])};
 type Reply ={union([reply for _, reply in workload.calls])};
 
 // {PEER_COMMENT}
-type Message = {literal(PEER_MESSAGE, "; ", 0)};
+type Message = {declared(PEER_MESSAGE)};
 
 class MyNode extends Node<Request, Message, Reply> {{
   onStart(): void {{}}
@@ -142,7 +156,7 @@ def in_cpp(workload: Workload) -> str:
         return f"struct {body.name} {{\n{fields}  LAB_FIELDS({', '.join([body.name, *body.fields])})\n}};\n\n"
 
     def handler(request: Body, reply: Body) -> str:
-        values = ", ".join(f".{name} = {TYPES[kind][2][1]}" for name, kind in reply.fields.items())
+        values = ", ".join(f".{name} = {value}" for name, value in reply_values(request, reply, 2))
         return (f"  void on_request(const lab::Caller& caller, const {request.name}& request) {{\n"
                 f"    reply(caller, {reply.name}{{{values}}});\n  }}\n\n")
 

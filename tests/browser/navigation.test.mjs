@@ -58,9 +58,10 @@ test('the links of the introduction lead to every session and design chapter, in
     .match(/^(session |beyond design\/).*$/gm)
     .flatMap((row) => row.match(/\S+(?=\.md)/g))
     .map((name) => `/${name}.html`);
+  const position = (path) => CHAPTERS.findIndex(({ url }) => url === path);
   assert.deepEqual(
     linked,
-    CHAPTERS.map(({ url }) => url).filter((url) => pages.includes(url)),
+    pages.toSorted((a, b) => position(a) - position(b)),
   );
 });
 

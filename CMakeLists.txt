@@ -19,6 +19,11 @@ if(NOT LAB_WASM AND CMAKE_CXX_COMPILER MATCHES "^(.*/toolchain)/bin/clang")
 endif()
 
 include(cmake/lab.cmake)
+# lld, which the playgrounds need anyway, links a program with sanitizers several times as fast.
+find_program(LAB_LLD ld.lld-19)
+if(is_tested AND LAB_LLD AND CMAKE_CXX_FLAGS MATCHES "-fsanitize" AND CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
+  add_link_options(--ld-path=${LAB_LLD})
+endif()
 if(LAB_WASM)
   include(cmake/wasm_libraries.cmake)
 endif()
@@ -51,3 +56,4 @@ if(LAB_SIM_ONLY AND NOT CMAKE_CROSSCOMPILING)
 endif()
 
 lab_write_list_of_cores()
+include(cmake/precompiled.cmake)

@@ -42,6 +42,7 @@ struct Aim {
   std::uint32_t percent = 100;  // of the messages that it watches
   std::uint32_t times = 1;      // at most, for each type of message, so that rare types are hit too
   std::uint32_t types = 0;      // 0: all; any other number selects about half of them
+  std::optional<std::string> only = {};  // the one type that it watches
 
   bool hits_node() const { return fault < Aimed::drop; }
 
@@ -71,7 +72,8 @@ constexpr auto describe(wire::Type<Aim>) {
   return wire::record<9>("aim", field<1>("fault", &Aim::fault), field<2>("nodes", &Aim::nodes),
                          field<3>("for", &Aim::window), field<4>("lasts", &Aim::lasts),
                          field<5>("after", &Aim::after), field<6>("percent", &Aim::percent),
-                         field<7>("times", &Aim::times), field<8>("types", &Aim::types));
+                         field<7>("times", &Aim::times), field<8>("types", &Aim::types),
+                         field<9>("only", &Aim::only));
 }
 
 }  // namespace generic

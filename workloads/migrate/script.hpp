@@ -17,18 +17,6 @@ inline Json write_of(std::int64_t key, const Json& value) {
   return Json::object({{"type", "write"}, {"key", key}, {"value", value}});
 }
 
-/// An aim's `types` selects types of message by a hash. Each of these values selects just one of
-/// the types that the stores send and receive.
-enum class Only : std::uint16_t {
-  put = 3543,
-  copy = 18662,
-  close = 9598,
-  stored = 13662,
-  changed = 26031,
-  copied = 12389,
-  rejected = 3996,
-};
-
 /// Times are in milliseconds.
 class Script {
  public:
@@ -73,7 +61,7 @@ class Script {
 
   /// Early deletions leave the scan's last page short, and the copy of any page may be lost.
   void disturb_scan() {
-    drop(Only::copy, 0, last_ms, 40);
+    drop("copy", 0, last_ms, 40);
     for (std::int64_t left = prng_.between(1, 8); left > 0; --left) {
       ask(10, 1, write_of(next_key(), Json()));
     }
@@ -83,9 +71,9 @@ class Script {
   /// Edits are few, so that the log's pages are not full, and no edit covers up a lost one.
   void disturb_copies() {
     const std::int64_t start = prng_.between(1'000, 3'500);
-    drop(Only::close, 0, last_ms, 100);
-    delay(Only::copied, start, last_ms, prng_.between(600, 2'500));
-    drop(Only::copy, start, last_ms, 50);
+    drop("close", 0, last_ms, 100);
+    delay("copied", start, last_ms, prng_.between(600, 2'500));
+    drop("copy", start, last_ms, 50);
     if (prng_.below(3) == 0) {
       aim(start, last_ms, "fault=restart nodes=[3]", "after=300ms percent=30 times=100");
     }
@@ -99,25 +87,25 @@ class Script {
     const std::int64_t moment = prng_.between(4'000, 6'500);
     const std::int64_t end = moment + 2'000;
     std::int64_t first_edit = moment - 600;
-    drop(Only::close, 0, moment, 100);
+    drop("close", 0, moment, 100);
     switch (prng_.below(6)) {
       case 0:
       case 1:  // pages from before the last edits arrive after `closed`, and ahead of newer pages
         first_edit = moment - 100;
-        delay(Only::changed, moment - 600, first_edit, 1'500);
-        drop(Only::changed, first_edit + 20, end, 100);
+        delay("changed", moment - 600, first_edit, 1'500);
+        drop("changed", first_edit + 20, end, 100);
         break;
       case 2:
       case 3:  // a put is applied and copied, but is still unanswered at the switch
-        aim_at(Only::stored, first_edit, end, "fault=drop nodes=[4]", "percent=65");
+        aim_at("stored", first_edit, end, "fault=drop nodes=[4]", "percent=65");
         break;
       case 4:  // the drain is slow, and the migrator may forget how far it had got
-        drop(Only::copy, first_edit, end, 70);
+        drop("copy", first_edit, end, 70);
         if (prng_.below(2) == 0) aim(moment, end, "fault=restart nodes=[3]", "times=2");
         break;
       default:  // puts and rejections arrive after the switch, some of them twice
-        delay(Only::put, first_edit, end, 600);
-        aim_at(Only::rejected, moment, end, "fault=repeat", "lasts=1s");
+        delay("put", first_edit, end, 600);
+        aim_at("rejected", moment, end, "fault=repeat", "lasts=1s");
     }
     edit_in_turns(first_edit, moment + 700);
   }
@@ -146,18 +134,17 @@ class Script {
     ask(at, web, write_of(key, prng_.below(8) == 0 ? Json() : caption));
   }
 
-  void drop(Only type, std::int64_t from, std::int64_t until, std::int64_t percent) {
+  void drop(const std::string& type, std::int64_t from, std::int64_t until, std::int64_t percent) {
     aim_at(type, from, until, "fault=drop", "percent=" + std::to_string(percent));
   }
 
-  void delay(Only type, std::int64_t from, std::int64_t until, std::int64_t most) {
+  void delay(const std::string& type, std::int64_t from, std::int64_t until, std::int64_t most) {
     aim_at(type, from, until, "fault=delay", "lasts=" + std::to_string(most) + "ms");
   }
 
-  void aim_at(Only type, std::int64_t from, std::int64_t until, const std::string& fault,
-              const std::string& details) {
-    const std::string types = std::to_string(static_cast<int>(type));
-    aim(from, until, fault, details + " times=1000 types=" + types);
+  void aim_at(const std::string& type, std::int64_t from, std::int64_t until,
+              const std::string& fault, const std::string& details) {
+    aim(from, until, fault, details + " times=1000 only=" + Json(type).dump());
   }
 
   /// The plan format fixes the order of the fields, and has the window between these two groups.

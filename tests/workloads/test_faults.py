@@ -40,6 +40,10 @@ class Aims(unittest.TestCase):
         self.assertEqual(notes_after("client 1: aim{fault=drop nodes=[2]}"), list(range(10)))
         self.assertEqual(notes_after("client 1: aim{fault=drop for=100ms}"), list(range(10)))
 
+    def test_an_aim_at_one_type_leaves_all_others_alone(self) -> None:
+        self.assertEqual(notes_after('client 1: aim{fault=drop times=2 only="note"}'), list(range(2, 10)))
+        self.assertEqual(notes_after('client 1: aim{fault=drop times=2 only="notes"}'), list(range(10)))
+
     def test_a_held_message_arrives_when_the_faults_end(self) -> None:
         self.assertEqual(sorted(notes_after("client 1: aim{fault=hold lasts=60s times=10}")), list(range(10)))
 

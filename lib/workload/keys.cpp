@@ -72,6 +72,7 @@ struct KeyHistory {
 };
 
 /// If the last operation saw a value that only a rejected request wrote, that is the whole story.
+/// A missing value can have other causes, so a rejected deletion is only added to it.
 void blame_rejected(const History& history, Violation& violation) {
   const Operation& last = history.operations[violation.operations.back()];
   if (last.outcome() != Outcome::ok || last.request.type() == "write") return;
@@ -79,15 +80,20 @@ void blame_rejected(const History& history, Violation& violation) {
   std::optional<std::size_t> rejected;
   for (std::size_t i = 0; i < history.operations.size(); ++i) {
     const Operation& other = history.operations[i];
-    const Json& written = other.request[other.request.type() == "cas" ? "to" : "value"];
+    const std::string& type = other.request.type();
+    if (type != "write" && type != "cas") continue;
+    const Json& written = other.request[type == "cas" ? "to" : "value"];
     if (written != seen || other.request["key"] != last.request["key"]) continue;
-    if (other.outcome() != Outcome::failed) return;
-    rejected = i;
+    if (other.outcome() != Outcome::failed && !seen.is_null()) return;
+    if (other.outcome() == Outcome::failed && other.called <= *last.returned) rejected = i;
   }
-  if (!rejected || seen.is_null()) return;
+  if (!rejected) return;
   const Operation& writer = history.operations[*rejected];
-  violation.what = last.name() + " saw " + seen.brief() + ", although " + writer.name() + " got " +
-                   writer.reply.brief() + ", which means that it had no effect";
+  const std::string rejection =
+      writer.name() + " got " + writer.reply.brief() + ", which means that it had no effect";
+  violation.what = seen.is_null()
+                       ? violation.what + "; " + rejection
+                       : last.name() + " saw " + seen.brief() + ", although " + rejection;
   violation.at = std::max(violation.at, *writer.returned);
   violation.operations.push_back(*rejected);
 }

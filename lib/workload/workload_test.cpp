@@ -6,6 +6,8 @@
 #include <algorithm>
 #include <ranges>
 
+#include "workload/keys.hpp"
+
 namespace workload {
 namespace {
 
@@ -54,6 +56,17 @@ Call final_read(const std::string& value) {
 }
 
 constexpr const char* unavailable = "{'type':'error','code':11}";
+
+TEST(Keys, AMissingValueIsAViolationOnlyOnceItsDeletionWasRejected) {
+  History history = history_of({{"{'type':'write','key':1,'value':5}", "{'type':'write_ok'}"},
+                                {"{'type':'write','key':1,'value':null}", unavailable},
+                                {"{'type':'read','key':1}", "{'type':'read_ok','value':null}"}});
+  history.operations[1].returned = history.end;
+  const Violations found = check_keys(history);
+  ASSERT_EQ(found.size(), 1U);
+  EXPECT_EQ(found[0].at, history.end);
+  EXPECT_EQ(found[0].operations.back(), 1U);
+}
 
 TEST(Workloads, EachIsNamedAfterItsFolder) {
   for (const auto& [name, define] : all()) EXPECT_EQ(define().name, name);

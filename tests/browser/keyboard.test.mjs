@@ -57,7 +57,7 @@ test('one key leads past the menus to the text', async () => {
 
 test('a diagram in words opens', async () => {
   const page = await book.page();
-  await visit(page, CHAPTERS[1].url);
+  await visit(page, '/fundamentals/01-what-is-ds.html');
   await tabTo(page, ':is(.diagram, lab-figure) + details > summary');
   await page.keyboard.press('Enter');
   assert.ok(await page.locator(':focus + p').isVisible());

@@ -108,7 +108,8 @@ export async function settled(page) {
 
 /** Presses Tab until the focus is where `selector` says. */
 export async function tabTo(page, selector) {
-  for (let presses = 0; presses < 120; ++presses) {
+  const limit = CHAPTERS.length + 100; // the sidebar has a link to each, and comes first
+  for (let presses = 0; presses < limit; ++presses) {
     await page.keyboard.press('Tab');
     if (await page.evaluate((wanted) => document.activeElement.matches(wanted), selector)) return;
   }

@@ -1,5 +1,7 @@
 """What every exercise must have, and how it is told when it has not."""
 
+import re
+
 from sample import MARKED, TEXT, Sample
 
 import export
@@ -42,8 +44,11 @@ class Exercises(Sample):
 
     def test_the_page_of_the_book_has_the_task(self):
         for name, exercise in read_exercises().items():
-            page = (stages.ROOT / "src" / exercise.page).read_text()
-            self.assertIn(f"./lab exercise check {name}", page)
+            page = stages.ROOT / "src" / exercise.page
+            text = page.read_text()
+            for transcript in re.findall(r"\{\{#include (\S+\.txt)\}\}", text):
+                text += (page.parent / transcript).read_text()
+            self.assertIn(f"./lab exercise check {name}", text)
 
     def test_one_wrong_answer_is_not_enough(self):
         file = self.exercises / "more/exercise.toml"

@@ -1,4 +1,4 @@
-# Clang parses the standard library once for all targets (docs/decisions/0091). Include this after the last target.
+# Clang parses the standard library once for most targets (docs/decisions/0091). Include this after the last target.
 # A precompiled header fits only the flags that it was made with, so this is limited to the toolchain that CI tests.
 if(NOT is_tested OR NOT CMAKE_UNITY_BUILD OR NOT CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
   return()

@@ -73,16 +73,14 @@ serve_book_early() {
   find_book_port "$@"
   refuse_used_port book "$book_port"
   local guard=() log=$LAB_HOME/log/book.log tries=0
-  # With these scripts, the front page plays a recorded run. The book is readable without them.
-  [ -f src/web/playground.js ] || step "Bundling the book's scripts" web/build bundles || true
   # On Linux the book ends with this script even when the script is killed.
   command -v setpriv >/dev/null 2>&1 && guard=(setpriv --pdeathsig TERM)
   ${guard[@]+"${guard[@]}"} tools/book/serve "$book_port" >"$log" 2>&1 </dev/null &
   early_book=$!
   note_book
-  until answers "$book_port"; do
+  until answers "$book_port" && grep -q '^Serving the book' "$log"; do # mdBook has finished copying src/web
     tries=$((tries + 1))
-    if ! kill -0 "$early_book" 2>/dev/null || [ "$tries" -gt 150 ]; then
+    if ! kill -0 "$early_book" 2>/dev/null || [ "$tries" -gt 300 ]; then
       say "The book could not be served; the end of its log:"
       tail -n 8 "$log" | sed 's/^/    | /' >&2
       fail "the book is not served at port $book_port." "Full log: $log"
@@ -90,6 +88,8 @@ serve_book_early() {
     sleep 0.2
   done
   say "The book is open at http://127.0.0.1:$book_port while the rest is being built."
+  # These scripts play the front page's recorded run. They need a large download, so the text does not wait for them.
+  [ -f src/web/playground.js ] || step "Bundling the book's scripts" web/build bundles || true
 }
 
 stop_early_book() {

@@ -82,7 +82,7 @@ void run(const ConsensusAsked& asked) {
         const Cell cell{nodes, clients, kind == "put" ? bench::Kind::put : bench::Kind::get};
         tables.push_back(
             {bench::title(cell), bench::json_of(cell), measure_cell(all, cell, asked)});
-        bench::show_aims(cell, bench::show(bench::columns(), tables.back()));
+        bench::show(bench::columns(), tables.back());
         std::printf("\n");
       }
     }

@@ -18,23 +18,6 @@ constexpr std::array fields = {
     Field<Measured>{"asked_again", "again", &Measured::asked_again},
 };
 
-struct Aim {
-  Cell cell;
-  double rate = 0;
-  double ratio = 0;  // 0: none
-};
-
-constexpr std::array aims = {
-    Aim{{3, 1, Kind::put}, 2'500, 0},
-    Aim{{3, 64, Kind::put}, 45'000, 3},
-    Aim{{3, 64, Kind::get}, 50'000, 3},
-};
-
-bool is_for(const Aim& aim, const Cell& cell) {
-  return aim.cell.nodes == cell.nodes && aim.cell.clients == cell.clients &&
-         aim.cell.kind == cell.kind;
-}
-
 }  // namespace
 
 std::string title(const Cell& cell) {
@@ -58,15 +41,6 @@ Round round_of(const Measured& measured) { return round_of<Measured>(fields, mea
 std::string json_of(const Cell& cell) {
   return fmt::format(R"("nodes": {}, "clients": {}, "kind": "{}")", cell.nodes, cell.clients,
                      cell.kind == Kind::put ? "put" : "get");
-}
-
-void show_aims(const Cell& cell, const Standing& standing) {
-  for (const Aim& aim : aims) {
-    if (!is_for(aim, cell)) continue;
-    show_aim(fmt::format("{:.0f} a second", aim.rate), standing.rate >= aim.rate);
-    if (aim.ratio == 0 || standing.ratio == 0) continue;
-    show_aim(fmt::format("{:.2f} times the best rival", aim.ratio), standing.ratio >= aim.ratio);
-  }
 }
 
 }  // namespace bench

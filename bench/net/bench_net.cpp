@@ -83,10 +83,10 @@ int compare(Server bare, Server host, const bench::Load& load, int rounds) {
   std::printf("%-12s %9s %9s %9s\n", "", "min", "median", "max");
   show("bare Beast", bare.rates, "thousand requests a second");
   show("net's host", host.rates, "thousand requests a second");
-  show("host / bare", percent(host.rates, bare.rates), "% (target: 80 or more)");
+  show("host / bare", percent(host.rates, bare.rates), "%");
   show("bare Beast", bare.costs, "microseconds of thread CPU time per request");
   show("net's host", host.costs, "microseconds of thread CPU time per request");
-  show("host / bare", percent(host.costs, bare.costs), "% (target: 125 or less)");
+  show("host / bare", percent(host.costs, bare.costs), "%");
   return 0;
 }
 

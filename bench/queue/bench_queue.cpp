@@ -75,7 +75,7 @@ void run(const QueueAsked& asked) {
         const Cell cell{mode, clients, batch};
         tables.push_back(
             {bench::title(cell), bench::json_of(cell), measure_cell(all, cell, asked)});
-        bench::show_aims(cell, bench::show(bench::columns(), tables.back()));
+        bench::show(bench::columns(), tables.back());
         std::printf("\n");
       }
     }

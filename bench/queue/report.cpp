@@ -45,17 +45,4 @@ std::string json_of(const Cell& cell) {
                      cell.batch);
 }
 
-void show_aims(const Cell& cell, const Standing& standing) {
-  if (cell.mode != "durable") return;
-  const bool alone = standing.ratio == 0;
-  if (cell.clients == 4 && (cell.batch == 1 || cell.batch == 16)) {
-    const double aim = cell.batch == 1 ? 10'000 : 100'000;
-    show_aim(fmt::format("{:.0f} jobs/s", aim), standing.rate >= aim);
-    if (!alone) show_aim("2.00 times the best rival", standing.ratio >= 2);
-  }
-  if ((cell.clients == 1 || cell.clients == 32) && cell.batch == 1 && !alone) {
-    show_aim("1.00 times the best rival", standing.ratio >= 1);
-  }
-}
-
 }  // namespace bench

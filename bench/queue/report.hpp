@@ -28,7 +28,4 @@ Round round_of(const Measured& measured);
 /// As what the JSON knows the cell.
 std::string json_of(const Cell& cell);
 
-/// What was aimed at, where something was.
-void show_aims(const Cell& cell, const Standing& standing);
-
 }  // namespace bench

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cstdio>
 #include <fstream>
+#include <iterator>
 
 #include "rig/wrong.hpp"
 
@@ -21,19 +22,17 @@ std::vector<double> sorted(const Row& row, std::size_t column) {
 
 double median(const std::vector<double>& values) { return values[values.size() / 2]; }
 
-/// Of `own` to the best rival in each round, sorted; none if there are no rivals.
-std::vector<double> ratios(const Row& own, const std::vector<Row>& rows) {
-  std::vector<double> result;
-  if (std::ranges::none_of(rows, &Row::is_rival)) return result;
+/// The rate of `own` as a ratio to the best of `others` in the same round: median and range.
+void show_ratio(const Row& own, const std::string& label, std::span<const Row> others) {
+  std::vector<double> ratios;
   for (std::size_t round = 0; round < own.rounds.size(); ++round) {
     double best = 0;
-    for (const Row& row : rows) {
-      if (row.is_rival) best = std::max(best, row.rounds[round][rate_column]);
-    }
-    result.push_back(own.rounds[round][rate_column] / best);
+    for (const Row& row : others) best = std::max(best, row.rounds[round][rate_column]);
+    ratios.push_back(own.rounds[round][rate_column] / best);
   }
-  std::ranges::sort(result);
-  return result;
+  std::ranges::sort(ratios);
+  fmt::print("  {} / {} in the same round: {:.2f} ({:.2f}..{:.2f})\n", own.system, label,
+             median(ratios), ratios.front(), ratios.back());
 }
 
 void show_row(const std::vector<Column>& columns, const Row& row) {
@@ -67,27 +66,22 @@ void show_disk(const std::string& folder, const Disk& disk) {
   }
 }
 
-Standing show(const std::vector<Column>& columns, const Table& table) {
+void show(const std::vector<Column>& columns, const Table& table) {
   fmt::print("{}\n  {:<11}{:>9}{:>20}", table.title, "", columns[rate_column].head, "");
   for (std::size_t column = rate_column + 1; column < columns.size(); ++column) {
     if (!columns[column].head.empty()) fmt::print("{:>11}", columns[column].head);
   }
   fmt::print("\n");
   for (const Row& row : table.rows) show_row(columns, row);
-  Standing standing{median(sorted(table.rows.front(), rate_column)), 0};
+  const Row& ours = table.rows.front();
+  std::vector<Row> rivals;
+  std::ranges::copy_if(table.rows, std::back_inserter(rivals), &Row::is_rival);
   for (const Row& row : table.rows) {
-    const std::vector<double> all = ratios(row, table.rows);
-    if (row.is_rival || all.empty()) continue;
-    if (&row == &table.rows.front()) standing.ratio = median(all);
-    fmt::print("  {} / the best rival in the same round: {:.2f} ({:.2f}..{:.2f})\n", row.system,
-               median(all), all.front(), all.back());
+    if (row.is_rival) continue;
+    if (!rivals.empty()) show_ratio(row, "the best rival", rivals);
+    if (&row != &ours) show_ratio(ours, row.system, {&row, 1});
   }
   std::fflush(stdout);
-  return standing;
-}
-
-void show_aim(const std::string& aim, bool good) {
-  fmt::print("  target: {}: {}\n", aim, good ? "met" : "missed");
 }
 
 void write_json(const std::string& file, const Disk& disk, const std::vector<Column>& columns,

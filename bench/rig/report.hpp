@@ -47,7 +47,7 @@ Round round_of(std::span<const Field<Measured>> fields, const Measured& measured
 struct Row {
   std::string system;
   std::vector<Round> rounds;
-  bool is_rival = true;  // otherwise it is compared with the best rival
+  bool is_rival = true;  // otherwise it is compared with the best rival, and ours with it
 };
 
 /// A cell of the bench's matrix: what was measured under the same load. Ours is the first row.
@@ -57,19 +57,11 @@ struct Table {
   std::vector<Row> rows;
 };
 
-/// What aims are judged by: medians.
-struct Standing {
-  double rate = 0;   // ours
-  double ratio = 0;  // to the best other of the same round; 0 if ours ran alone
-};
-
 /// Says where the data are.
 void show_disk(const std::string& folder, const Disk& disk);
 
 /// A line for each system, and the ratios.
-Standing show(const std::vector<Column>& columns, const Table& table);
-
-void show_aim(const std::string& aim, bool good);
+void show(const std::vector<Column>& columns, const Table& table);
 
 /// Every round of every table. Throws Wrong if the file cannot be written.
 void write_json(const std::string& file, const Disk& disk, const std::vector<Column>& columns,

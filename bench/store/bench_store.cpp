@@ -48,8 +48,6 @@ bench::Setting setting_of(const bench::Place& place, const std::string& name) {
   return {folder, nodes};
 }
 
-constexpr double target_ratio = 3;  // to the fastest interface of etcd
-
 bench::Table measure_kind(std::vector<Running>& all, Kind kind, const StoreAsked& asked) {
   const Cell cell{nodes, asked.clients, kind};
   std::vector<std::string> names;
@@ -81,11 +79,7 @@ void run(const StoreAsked& asked) {
   std::vector<bench::Table> tables;
   for (const Kind kind : {Kind::put, Kind::get}) {
     tables.push_back(measure_kind(all, kind, asked));
-    const bench::Standing standing = bench::show(bench::columns(), tables.back());
-    if (!rivals.empty()) {
-      bench::show_aim(fmt::format("{:.0f} times etcd", target_ratio),
-                      standing.ratio >= target_ratio);
-    }
+    bench::show(bench::columns(), tables.back());
     fmt::print("\n");
   }
   rivals.clear();

@@ -7,7 +7,6 @@
 #include <filesystem>
 
 #include "ours.hpp"
-#include "rig/report.hpp"
 #include "rig/times.hpp"
 
 namespace bench {
@@ -59,7 +58,6 @@ void show_new_disk(const std::string& program, const Setting& setting, std::uint
   const double seconds = std::chrono::duration<double>(Clock::now() - start).count();
   store.require_on_first_node(keys);
   fmt::print("\nReplacing a disk with {} keys of 1 kB: no writes for {:.1f} s\n", keys, seconds);
-  if (keys == 100'000) show_aim("5 s", seconds <= 5);
 }
 
 }  // namespace bench

@@ -191,14 +191,14 @@ def sandbox(workload: str, language: str) -> Exercise:
     return exercise_of(table, WORKLOADS / workload / f"sandbox-{workload}", language, 0)
 
 
-def stages_of_workload(workload: str, language: str) -> dict[str, Stage]:
+def stages_of_workload(workload: str, exercises: dict[str, Exercise]) -> dict[str, Stage]:
     """Those of its exercises, each starter under the name of its exercise, and each wrong answer under its own."""
     found: dict[str, Stage] = {}
-    for one in read_exercises(language).values():
+    for one in exercises.values():
         if one.system == workload:
             answers = {one.name: (one, one.starter())}
             for wrong in one.wrong:
-                if wrong.language == language:
+                if wrong.language == one.language:
                     step = one.all_steps()[wrong.step - 1]
                     answers[wrong.name] = (step, step.files_of(wrong))
             for name, (step, files) in answers.items():

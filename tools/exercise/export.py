@@ -6,9 +6,11 @@ from workloads import read_workloads
 
 
 def export() -> list[Table]:
-    versions = {language: read_exercises(language) for language in LANGUAGES}
-    for language, exercises in versions.items():
-        exercises |= {f"sandbox-{name}": sandbox(name, language) for name in read_workloads()}
+    exercises = {language: read_exercises(language) for language in LANGUAGES}
+    versions = {
+        language: exercises[language] | {f"sandbox-{name}": sandbox(name, language) for name in read_workloads()}
+        for language in LANGUAGES
+    }
     return [
         {
             "name": name,
@@ -19,17 +21,17 @@ def export() -> list[Table]:
             "tests": exercise.test and str(exercise.test.relative_to(ROOT)),
             "binding": str(exercise.binding.relative_to(ROOT)),
             "links": exercise.links,
-            "stages": stages_for_playgrounds(exercise),
+            "stages": stages_for_playgrounds(exercise, exercises["typescript"]),
             "languages": {language: version_of(versions[language][name]) for language in exercise.languages},
         }
         for name, exercise in versions[LANGUAGES[0]].items()
     ]
 
 
-def stages_for_playgrounds(exercise: Exercise) -> Table:
+def stages_for_playgrounds(exercise: Exercise, in_typescript: dict[str, Exercise]) -> Table:
     """A workload's stages run from their TypeScript. They are listed with its sandbox."""
     is_sandbox = exercise.is_workload and not exercise.hints
-    stages = stages_of_workload(exercise.system, "typescript") if is_sandbox else {}
+    stages = stages_of_workload(exercise.system, in_typescript) if is_sandbox else {}
     return {name: stage.files for name, stage in stages.items()}
 
 

@@ -82,7 +82,7 @@ def answer_in(name: str, workload: str) -> Answer:
 
 
 def answer_of_stage(name: str, workload: str, language: str) -> Answer:
-    known = stages_of_workload(workload, language)
+    known = stages_of_workload(workload, read_exercises(language))
     if name not in known:
         raise Broken(f"{workload} has no stage {name} in {language}. Its stages are: {', '.join(known) or 'none'}")
     exercise: Exercise = replace(sandbox(workload, language), solution=replace(known[name], keeps=()))

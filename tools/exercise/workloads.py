@@ -4,6 +4,7 @@ import keyword
 import textwrap
 import tomllib
 from dataclasses import dataclass
+from functools import cache
 from pathlib import Path
 
 from stages import CPP, ROOT
@@ -52,6 +53,7 @@ class Workload:
         return {CPP: in_cpp, "python": in_python, "typescript": in_typescript}[language](self)
 
 
+@cache
 def read_workloads(folder: Path = WORKLOADS) -> dict[str, Workload]:
     found = {}
     for file in sorted(folder.glob("*/workload.toml")):

@@ -55,8 +55,9 @@ test('there are diagrams to look at', () => {
 });
 
 for (const url of WITH_DIAGRAMS) {
-  test(`the diagrams of ${url} are drawn in every theme, without a reload`, async () => {
+  test(`the diagrams of ${url} are drawn in every theme, without a reload`, async (t) => {
     const page = await book.page();
+    t.after(() => page.close()); // or its playground would slow down every later test
     await visit(page, url);
     await page.evaluate(() => {
       window.sameLoad = true;

@@ -112,7 +112,8 @@ class Habits(unittest.TestCase):
         ]:
             with self.subTest(language):
                 file = self.answer("retry", language, *edits)
-                report = self.check("retry", 1)
+                # With only two seeds, the repeated runs often agree by chance.
+                report = self.run_tool("check", "retry", status=1)
                 self.assertIn("not deterministic", report)
                 self.assertIn(f"probably at {self.line_of(file, suspect)}", report)
 

@@ -42,7 +42,6 @@ def version_of(exercise: Exercise) -> Table:
     return {
         "main": exercise.main,
         "support": exercise.support,
-        "seeds": exercise.seeds,
         "nondeterministic": sources.pattern_for_page(Path(exercise.main).suffix),
         "steps": [step_of(step) for step in exercise.all_steps()],
     }
@@ -64,5 +63,6 @@ def step_of(exercise: Exercise) -> Table:
         "advisory": exercise.solution.advisory,
         "settings": exercise.solution.settings,
         "plans": list(exercise.plans.values()),
+        "seeds": exercise.seeds,
         "failing_seeds": exercise.failing_seeds,
     }

@@ -151,9 +151,9 @@ export async function replaySeed(task: Task, core: Core, seed: number, host: Run
 }
 
 /** Answers that were correct before this promise was checked must still pass. */
-async function warnOfAdvisory({ version, step }: Task, core: Core, host: Host): Promise<void> {
+async function warnOfAdvisory({ step }: Task, core: Core, host: Host): Promise<void> {
   const execute = (...args: string[]) => host.execute({ core, args: [...args, "--advisory"] });
-  const last = Math.ceil(version.seeds / SAMPLE) - 1;
+  const last = Math.ceil(step.seeds / SAMPLE) - 1;
   const failure = failureOfSeeds(await execute("sim", "--seeds", `0..${last}`, "--first", "--json"));
   if (!failure) return;
   let details = failure.what ?? failure.details;
@@ -180,7 +180,7 @@ async function sweepOf({ exercise, step }: Task, core: Core, host: Runner): Prom
 
 /** Returns whether the answer passed. */
 export async function check(task: Task, core: Core, host: Host): Promise<boolean> {
-  const { exercise, version, step } = task;
+  const { exercise, step } = task;
   const settings = settingsOf(step);
 
   const failures: Failure[] = [];
@@ -201,7 +201,7 @@ export async function check(task: Task, core: Core, host: Host): Promise<boolean
     }
   }
 
-  const ordinary = failures.length > 0 ? Math.ceil(version.seeds / SAMPLE) : version.seeds;
+  const ordinary = failures.length > 0 ? Math.ceil(step.seeds / SAMPLE) : step.seeds;
   const sweep = await sweepOf(task, core, host);
   const seeds = [...Array(ordinary).keys(), ...sweep.seeds];
   const output = await firstFailure(step.failing_seeds, seeds, {

@@ -20,6 +20,7 @@ export interface Step {
   /** A promise that only warns; empty if there is none. */
   advisory: string;
   settings: string[];
+  seeds: number;
   /** Each replaces the seed that it names, which is among `failing_seeds`. */
   plans: string[];
   failing_seeds: number[];
@@ -30,7 +31,6 @@ export interface Version {
   support: Files;
   /** Every header of the course that a C++ answer includes, directly or not. */
   headers?: Files;
-  seeds: number;
   /** A regular expression for a line that seems to use a real clock or unseeded random numbers. */
   nondeterministic: string;
   steps: Step[];

@@ -6,7 +6,7 @@ import { setTimeout } from 'node:timers/promises';
 import { check } from '../editor/check.ts';
 
 const SEEDS = 2000;
-const TASK = { exercise: {}, version: { seeds: SEEDS }, step: { settings: [], plans: [], failing_seeds: [] } };
+const TASK = { exercise: {}, step: { seeds: SEEDS, settings: [], plans: [], failing_seeds: [] } };
 
 /** A simulator in which `failing` seeds fail. The batch with the first of them is the slowest to say so. */
 async function verdictWith(failing, { step, prepare = async () => {} } = {}) {
@@ -45,7 +45,7 @@ test('the verdict does not wait for a Worker that is still starting', async () =
 });
 
 test('an answer that breaks only the advisory promise passes, with an explained warning', async () => {
-  const task = { exercise: {}, version: { seeds: 1 }, step: { ...TASK.step, advisory: 'in-order' } };
+  const task = { exercise: {}, step: { ...TASK.step, seeds: 1, advisory: 'in-order' } };
   const execute = async ({ args }) => {
     if (!args.includes('--advisory')) return { status: 0, stdout: '', stderr: '' };
     const report = args[0] === 'sim' ? { seed: 0, checker: 'in-order', what: '' } : { explanation: 'B overtook A' };

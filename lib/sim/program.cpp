@@ -138,8 +138,9 @@ class Runner {
     print_line(explain_as_json(program_, original, failure, arguments_.seed_seconds));
     std::fflush(stdout);  // the core may crash again
     core::Instant until(failure.result.simulated + std::chrono::milliseconds(500));
+    constexpr std::chrono::seconds after_plan(20);  // a workload's final requests begin within this
     if (!failure.plan.lines.empty()) {
-      until = std::min(until, failure.plan.lines.back().at + std::chrono::seconds(10));
+      until = std::min(until, failure.plan.lines.back().at + after_plan);
     }
     return replay(failure.plan, arguments_.until.value_or(until));
   }

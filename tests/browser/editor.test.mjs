@@ -222,7 +222,7 @@ for (const [name, options] of Object.entries({ light: {}, dark: { scheme: 'dark'
     assert.match(await check(starter), /breaks one-holder[\s\S]*Seed \d+[\s\S]* gets task 1 .*\n.* gets task 1 /);
     assert.match(await page.locator(`${host} .ex-failure`).innerText(), /^owl\.jpg was delivered again/);
     await page.locator(REPLAY).getByRole('slider', { name: 'Time' }).fill('135');
-    assert.match(await page.locator(`${REPLAY} lab-cluster`).innerText(), /both worker-2 and worker-1/);
+    assert.match(await page.locator(`${REPLAY} lab-cluster`).innerText(), /worker-1, but also worker-2/);
     await page.locator(host).getByRole('button', { name: 'Hint' }).click();
     const section = await page.locator(`${host} .ex-explanation a`).getAttribute('href');
     const [url, anchor] = section.split('#');

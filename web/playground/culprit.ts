@@ -46,6 +46,14 @@ function momentAt({ run, flights, latency, end }: Recording, at: number, text: s
   return { from: ((arrived[0] ?? flight)?.sent ?? at) - latency, at, flight };
 }
 
+/** Otherwise the caption would be that of some earlier, unrelated event. */
+function narrate({ notes, name }: Recording, { from, at, flight }: Moment): void {
+  const index = notes.findLastIndex((note) => note.at <= at);
+  if (notes[index]?.at >= from) return;
+  const sent = flight && `${name(flight.from)} sends “${flight.label}” to ${name(flight.to)}.`;
+  notes.splice(index + 1, 0, { at, tone: "bad", text: sent ?? "It has gone wrong by now." });
+}
+
 /** Sets the culprit. A finding about the final state does not say when it arose, so then the picture's marks decide. */
 export function blame(recording: Recording, { at, text }: Finding, operations: Operation[] = []): void {
   const isFinal = at >= (recording.run.events.find(({ data }) => data?.command?.final)?.at ?? recording.end);
@@ -53,5 +61,6 @@ export function blame(recording: Recording, { at, text }: Finding, operations: O
   const times = operations.map(({ called, returned }) => returned ?? called);
   if (!moment.flight && times.length > 0) moment = momentAt(recording, Math.max(...times), text);
   if (moment.flight) moment.flight.tone = "bad";
+  narrate(recording, moment);
   recording.culprit = { ...moment, from: Math.max(0, moment.from), text, operations };
 }

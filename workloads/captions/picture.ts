@@ -13,18 +13,23 @@ const WALL_CLOCK = 1e9;
 const stampOf = (time: number): string =>
   time > WALL_CLOCK ? `at ${new Date(time).toISOString().slice(11, 19)}` : `timestamp ${time}`;
 
-const vectorOf = (vector: Record<string, number>): string =>
-  `[${["n1", "n2", "n3"].map((id) => vector[id] ?? 0).join(" ")}]`;
+const NODES = ["n1", "n2", "n3"];
+
+const vectorOf = (vector: Record<string, number>): string => `[${NODES.map((id) => vector[id] ?? 0).join(" ")}]`;
+
+const isVector = (value: View): boolean => NODES.some((id) => typeof value?.[id] === "number");
 
 function captionsOf(view: View): Chip[] {
   if ("caption" in view) return [{ text: view.caption, note: stampOf(view.time) }];
+  if (!Object.values(view).every(isVector)) throw new Error("a reader's view of another shape gets the default picture");
   return Object.keys(view).map((text) => ({ text, note: vectorOf(view[text]) }));
 }
 
+const quoted = (captions: string[]): string => captions.map((text) => `“${text}”`).join(" and ") || "no caption";
+
 const phoneOf = ({ client }: Operation): string => client.replace("c", "n");
 
-const carries = (state: Data, caption: string): boolean =>
-  state.caption === caption || caption in (state.versions ?? {});
+const carries = (message: Data, caption: string): boolean => JSON.stringify(message).includes(`"${caption}"`);
 
 /** No phone has the edit, although nobody who had seen it wrote another. */
 function isLost(edit: Operation, { views, operations, messages }: World): boolean {
@@ -35,7 +40,7 @@ function isLost(edit: Operation, { views, operations, messages }: World): boolea
       return to === phoneOf(later) && fate === "delivered" && ends < later.at && carries(body, caption);
     });
   const isKept = Object.values(views).some((view) => captionsOf(view).some(({ text }) => text === caption));
-  return !isKept && !operations.some((later) => later.at > edit.at && hadSeen(later));
+  return !isKept && !operations.some((later) => later.request.type === "edit" && later.at > edit.at && hadSeen(later));
 }
 
 /** `clocks` says what is wrong with a node's clock. */
@@ -52,19 +57,16 @@ export const pictureWith = (clocks: Record<string, string> = {}): System =>
           return [tags("caption", [...captionsOf(view), ...gaps])];
         },
         badge: (_, { self }) => (self in clocks ? [clocks[self], "warning"] : undefined),
-        changed: (view) =>
-          `now shows ${
-            captionsOf(view)
-              .map(({ text }) => `“${text}”`)
-              .join(" and ") || "no caption"
-          }`,
+        changed: (view) => `now shows ${quoted(captionsOf(view).map(({ text }) => text))}`,
       },
     },
     types: {
       edit: ({ caption }) => [`write “${caption}”`, `{from} writes the caption “${caption}”`],
       edit_ok: (_, { caption }) => [`saved “${caption}”`, `{to} is told that “${caption}” is saved`, "good"],
+      read_ok: ({ captions }) => [quoted(captions), `{to} sees ${quoted(captions)}`],
       state: () => ["gossip", "", "quiet"],
     },
+    fits: () => Object.keys(clocks).length === 0,
     requests: (_, serial) => ({
       "Write a caption": { type: "edit", caption: unique(["dusk", "dawn", "mist", "reeds"], serial) },
     }),

@@ -1,41 +1,53 @@
 // The caption of one photo in both stores, and how far the migration has got.
 import { marked, namePhotos, received, value } from "../../web/playground/systems/drawings.ts";
-import { pictureOf } from "../../web/playground/systems/generic.ts";
-import type { View, World } from "../../web/playground/systems/world.ts";
+import { type Lesson, pictureOf } from "../../web/playground/systems/generic.ts";
+import type { Letter, View, World } from "../../web/playground/systems/world.ts";
 
 export const KEY = 1;
 export const CAPTIONS = ["Night owl", "Barn owl"];
+const ORIGINAL_ROWS = 100;
 
-const captionIn = (store: View): string => store.edited[KEY]?.[0] ?? (store.rows > 0 ? "original" : "none");
-const versionIn = (store: View): number => store.edited[KEY]?.[1] ?? 0;
+const copiesOf = (key: number, { messages }: World): Letter[] =>
+  messages.filter(({ to, body }) => to === "n5" && body.rows?.some((row: View) => row.key === key));
+
+/** A store's view lists only its edited rows. */
+function captionIn(store: string, key: number, world: World): string {
+  const { edited } = world.views[store];
+  if (key in edited) return edited[key][0] ?? "none";
+  const hasRow = store === "n4" ? key <= ORIGINAL_ROWS : copiesOf(key, world).some(({ fate }) => fate === "delivered");
+  return hasRow ? "original" : "none";
+}
+
+const versionIn = (store: View, key: number): number => store.edited[key]?.[1] ?? 0;
 
 /** Whether the old store took a change after the migrator had stopped reading its log. */
-function isLeftBehind({ views: { n3: migrator, n4: old } }: World): boolean {
-  return versionIn(old) > (migrator?.lastVersion ?? Infinity);
+function isLeftBehind(key: number, { views: { n3: migrator, n4: old } }: World): boolean {
+  return versionIn(old, key) > (migrator?.lastVersion ?? Infinity);
 }
 
-/** Whether the stores differ, although no request is open and nobody follows the log. */
-function hasDiverged({ views: { n4: old, n5: fresh }, operations, messages }: World): boolean {
+/** Whether the stores differ, although the scan has passed the key, no request is open and nobody follows the log. */
+function hasDiverged(key: number, world: World): boolean {
   const mayStillChange =
-    operations.some(({ isOver }) => !isOver) ||
-    messages.some(({ body, fate }) => fate === "in-flight" || body.type === "changes");
-  return !mayStillChange && fresh.rows > 0 && captionIn(old) !== captionIn(fresh);
+    (key <= ORIGINAL_ROWS && copiesOf(key, world).every(({ fate }) => fate === "in-flight")) ||
+    world.operations.some(({ request, isOver }) => request.key === key && !isOver) ||
+    world.messages.some(({ body, fate }) => (fate === "in-flight" && body.key === key) || body.type === "changes");
+  return !mayStillChange && captionIn("n4", key, world) !== captionIn("n5", key, world);
 }
 
-const quoted = (caption: string): string => `“${caption}”`;
+const quoted = (caption: string | null): string => (caption === null ? "no caption" : `“${caption}”`);
 
-function editIn({ type, value: caption, rows = [] }: View): string | undefined {
-  if (type === "put") return `put ${quoted(caption)}`;
-  const edit = rows.findLast((row: View) => CAPTIONS.includes(row.value));
+function editIn(body: View, key: number): string | undefined {
+  if (body.type === "put" && body.key === key) return `put ${quoted(body.value)}`;
+  const edit = body.rows?.findLast((row: View) => row.key === key && row.version > 0);
   return edit && `copy ${quoted(edit.value)}`;
 }
 
-function drawStore(store: View, world: World, mark: string | false) {
-  const caption = { text: captionIn(store), note: `version ${versionIn(store)}` };
-  return [value("caption", mark ? marked(caption, mark) : caption), received(world, editIn)];
+function drawStore(store: View, key: number, world: World, mark: string | false) {
+  const caption = { text: captionIn(world.self, key, world), note: `version ${versionIn(store, key)}` };
+  return [value("caption", mark ? marked(caption, mark) : caption), received(world, (body) => editIn(body, key))];
 }
 
-export const picture = pictureOf({
+const lessonOf = (key: number): Lesson => ({
   names: ["Web 1", "Web 2", "Migrator", "Old store", "New store"],
   links: [[1, 3], [1, 4], [1, 5], [2, 3], [2, 4], [2, 5], [3, 4], [3, 5]],
   places: {
@@ -55,11 +67,11 @@ export const picture = pictureOf({
     },
     migrator: { draw: () => [], changed: () => "" },
     old_store: {
-      draw: (store, world) => drawStore(store, world, isLeftBehind(world) && "never copied"),
+      draw: (store, world) => drawStore(store, key, world, isLeftBehind(key, world) && "never copied"),
       badge: ({ closed }) => (closed ? ["closed"] : undefined),
     },
     new_store: {
-      draw: (store, world) => drawStore(store, world, hasDiverged(world) && "differs from the old store"),
+      draw: (store, world) => drawStore(store, key, world, hasDiverged(key, world) && "differs from the old store"),
     },
   },
   types: {
@@ -71,6 +83,8 @@ export const picture = pictureOf({
     got: ({ row }) => [quoted(row.value), ""],
     put: (put) => [`put ${quoted(put.value)}`, `{from} sends ${quoted(put.value)} to {to}`],
     stored: ({ row }) => [`stored v${row.version}`, "", "good"],
+    dump: () => ["all rows?", "", "quiet"],
+    dump_ok: () => ["all rows", "The check reads every row of {from}", "quiet"],
     scan: () => ["scan", "", "quiet"],
     scanned: () => ["rows", "", "quiet"],
     changes: () => ["changes?", "", "quiet"],
@@ -87,8 +101,12 @@ export const picture = pictureOf({
   },
   routine: "copying",
   requests: (client) => ({
-    "Read the caption": { type: "read", key: KEY },
-    "Change the caption": { type: "write", key: KEY, value: CAPTIONS[client - 1] },
+    "Read the caption": { type: "read", key },
+    "Change the caption": { type: "write", key, value: CAPTIONS[client - 1] },
   }),
   reword: namePhotos,
+  fits: () => true,
+  about: (finding) => lessonOf(Number(finding.match(/(?:photo |key=)(\d+)/)?.[1] ?? key)),
 });
+
+export const picture = pictureOf(lessonOf(KEY));

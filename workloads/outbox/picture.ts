@@ -1,14 +1,17 @@
 // The shop's orders and the printer's prints, as photos.
 import { type Item, marked, missing, namePhotos, photo, tags } from "../../web/playground/systems/drawings.ts";
 import { pictureOf } from "../../web/playground/systems/generic.ts";
-import type { World } from "../../web/playground/systems/world.ts";
+import type { View, World } from "../../web/playground/systems/world.ts";
 
 const count = (photos: number[], wanted: number): number => photos.filter((one) => one === wanted).length;
+
+/** The starter's shop has only its orders. */
+const outboxOf = (shop: View): number[] => (Object.keys(shop).length === 1 ? [] : shop.outbox);
 
 /** The photos of saved orders that are not printed, not in the outbox and not on their way. */
 function forgotten({ views: { n1: shop, n2: printer }, messages }: World): string[] {
   const isComing = (order: number) =>
-    shop.outbox.includes(order) || messages.some(({ body, fate }) => body.order === order && fate === "in-flight");
+    outboxOf(shop).includes(order) || messages.some(({ body, fate }) => body.order === order && fate === "in-flight");
   const orders: number[] = shop?.orders ?? [];
   return orders.filter((one, index) => !printer?.prints.includes(one) && !isComing(index + 1)).map(photo);
 }
@@ -23,10 +26,10 @@ function printOf(prints: number[], index: number, orders: number[]): Item {
 export const picture = pictureOf({
   roles: {
     shop: {
-      draw: ({ orders, outbox }, world) => [
-        tags("orders", orders.map(photo)),
+      draw: (shop, world) => [
+        tags("orders", shop.orders.map(photo)),
         tags("to send", [
-          ...outbox.map((order: number) => photo(orders[order - 1])),
+          ...outboxOf(shop).map((order) => photo(shop.orders[order - 1])),
           ...forgotten(world).map((name) => missing(name, "forgotten")),
         ]),
       ],

@@ -1,6 +1,6 @@
-// Where shard 0 is, and what is in it. The playgrounds leave the other shards alone.
+// Where one shard is, and what is in it. The playgrounds use only shard 0.
 import { type Item, marked, missing, namePhotos, photo, tags, value } from "../../web/playground/systems/drawings.ts";
-import { pictureOf } from "../../web/playground/systems/generic.ts";
+import { type Lesson, pictureOf } from "../../web/playground/systems/generic.ts";
 import type { Operation, View, World } from "../../web/playground/systems/world.ts";
 
 const ADMIN = 4;
@@ -8,8 +8,8 @@ const server = (node: string): string => `Server ${node.slice(1)}`;
 const addsOf = ({ operations }: World): Operation[] => operations.filter(({ request }) => request.type === "add");
 
 /** The acknowledged photos that no server has. */
-function lost(world: World): string[] {
-  const albums = Object.values(world.views).flatMap((view) => [view.albums?.[0], view.outgoing?.[0]?.album]);
+function lost(shard: number, world: World): string[] {
+  const albums = Object.values(world.views).flatMap((view) => [view.albums?.[shard], view.outgoing?.[shard]?.album]);
   const stored = new Set(albums.flatMap((album) => album?.photos ?? []));
   return addsOf(world)
     .filter(({ request, reply }) => reply?.type === "add_ok" && !stored.has(request.photo))
@@ -24,24 +24,24 @@ function itemsOf(photos: number[], world: World): Item[] {
   });
 }
 
-function drawServer({ albums, outgoing, answered }: View, world: World) {
-  const table: Record<string, { id: number }> = answered ?? albums[0]?.answered ?? {};
+function drawServer({ albums, outgoing, answered }: View, shard: number, world: World) {
+  const table: Record<string, { id: number }> = answered ?? albums[shard]?.answered ?? {};
   const entries = Object.entries(table).map(([client, { id }]) => `${world.name(client)}'s request ${id}`);
-  const gaps = lost(world).map((name) => missing(name, "acknowledged, but lost"));
+  const gaps = lost(shard, world).map((name) => missing(name, "acknowledged, but lost"));
   return [
-    tags("album", albums[0] ? [...itemsOf(albums[0].photos, world), ...gaps] : []),
-    ...(outgoing[0] ? [tags("copy to send", outgoing[0].album.photos.map(photo))] : []),
+    tags("album", albums[shard] ? [...itemsOf(albums[shard].photos, world), ...gaps] : []),
+    ...(outgoing[shard] ? [tags("copy to send", outgoing[shard].album.photos.map(photo))] : []),
     ...(entries.length > 0 ? [tags("answered", entries)] : []),
   ];
 }
 
-export const picture = pictureOf({
+const lessonOf = (shard: number): Lesson => ({
   roles: {
     server: {
-      draw: drawServer,
-      badge: ({ albums }) => (albums[0] ? ["serves the album", "good"] : undefined),
+      draw: (view, world) => drawServer(view, shard, world),
+      badge: ({ albums }) => (albums[shard] ? ["serves the album", "good"] : undefined),
     },
-    controller: { draw: ({ owners }) => [value("owner", server(owners[0]))] },
+    controller: { draw: ({ owners }) => [value("owner", server(owners[shard]))] },
   },
   types: {
     add: (request) => [`add ${photo(request.photo)}`, `{from} adds ${photo(request.photo)}`],
@@ -55,12 +55,15 @@ export const picture = pictureOf({
     installed: () => ["ack", "{from} acknowledges the album", "good"],
   },
   routine: "shard map",
-  fits: ({ request }) => request.shard === 0,
+  fits: ({ request }) => request.type === "read" || request.shard === shard,
+  about: (finding) => lessonOf(Number(finding.match(/\bshard[= ](\d+)/)?.[1] ?? shard)),
   requests(client, serial) {
-    if (client !== ADMIN) return { "Add a photo": { type: "add", shard: 0, photo: serial + 1 } };
+    if (client !== ADMIN) return { "Add a photo": { type: "add", shard, photo: serial + 1 } };
     return Object.fromEntries(
-      ["n1", "n2", "n3"].map((to) => [`Move to ${server(to)}`, { type: "move", shard: 0, to }]),
+      ["n1", "n2", "n3"].map((to) => [`Move to ${server(to)}`, { type: "move", shard, to }]),
     );
   },
   reword: namePhotos,
 });
+
+export const picture = pictureOf(lessonOf(0));

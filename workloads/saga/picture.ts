@@ -1,4 +1,4 @@
-// The shop's open orders, Pat's balance with the messages that made it, and the printer's jobs.
+// The shop's open orders, each member's balance with the messages that made it, and the printer's jobs.
 import { counted, type Item, marked, received, rows, value } from "../../web/playground/systems/drawings.ts";
 import { pictureOf } from "../../web/playground/systems/generic.ts";
 import type { View, World } from "../../web/playground/systems/world.ts";
@@ -12,10 +12,16 @@ const payment = ({ type, price }: View): string => `${type} ${credits(price)}`;
 const byOrder = (orders: View, itemOf: (state: View) => Item): Record<string, Item> =>
   Object.fromEntries(Object.keys(orders).map((order) => [`#${order}`, itemOf(orders[order])]));
 
-function balanceOf(balance: number, { views, operations }: World): Item {
-  const printed = operations.filter(({ request }) => views.n3?.printed[request.order]);
+/** Those who have ordered. Before the first order, the playgrounds show Pat. */
+function membersOf({ operations }: World): string[] {
+  const members = new Set(operations.flatMap(({ request }) => request.member ?? []));
+  return members.size > 0 ? [...members] : ["Pat"];
+}
+
+function balanceOf(member: string, balance: number, { views, operations }: World): Item {
+  const printed = operations.filter(({ request }) => request.member === member && views.n3?.printed[request.order]);
   const due = printed.reduce((rest, { request }) => rest - request.price, OPENING_BALANCE);
-  const isSettled = Object.keys(views.n1?.sagas ?? {}).length === 0;
+  const isSettled = views.n1?.sagas && Object.keys(views.n1.sagas).length === 0;
   const text = credits(balance);
   return balance > due || (isSettled && balance < due) ? marked(text, `should be ${due}`) : text;
 }
@@ -30,7 +36,7 @@ export const picture = pictureOf({
       draw: ({ sagas }) => [
         rows(
           "open orders",
-          byOrder(sagas, ({ step }) => ({ text: STEPS[step], tone: "accent" })),
+          byOrder(sagas, ({ step }) => ({ text: STEPS[step] ?? String(step), tone: "accent" })),
         ),
       ],
       changed: ({ sagas }, before) =>
@@ -38,10 +44,15 @@ export const picture = pictureOf({
     },
     credits: {
       draw: ({ balances }, world) => [
-        value("Pat has", balanceOf(balances.Pat ?? OPENING_BALANCE, world)),
+        ...membersOf(world).map((member) =>
+          value(`${member} has`, balanceOf(member, balances[member] ?? OPENING_BALANCE, world)),
+        ),
         received(world, payment),
       ],
-      badge: ({ balances }) => [`Pat has ${credits(balances.Pat ?? OPENING_BALANCE)}`],
+      badge({ balances }, world) {
+        const [member] = membersOf(world);
+        return [`${member} has ${credits(balances[member] ?? OPENING_BALANCE)}`];
+      },
       changed: () => "",
     },
     printer: {
@@ -69,5 +80,6 @@ export const picture = pictureOf({
         ? ["accepted", "{to} is told that the order is paid and goes to the printer"]
         : ["canceled", "{to} is told that the order is canceled", "bad"],
   },
+  fits: () => true,
   requests: (_, serial) => ({ Order: { type: "order", order: serial + 3, member: "Pat", price: 4 } }),
 });

@@ -1,29 +1,39 @@
 // Three phones with their sets of tags, and what they remember about removals.
 import { marked, missing, rows, tags } from "../../web/playground/systems/drawings.ts";
 import { pictureOf } from "../../web/playground/systems/generic.ts";
+import type { World } from "../../web/playground/systems/world.ts";
 import { PHONES } from "../broadcast/picture.ts";
+
+/** The reply to each tag's latest change, if all of them were made on this phone. It says what the phone should have. */
+function ownChanges({ self, operations }: World): Map<string, string | undefined> {
+  const changes = new Map(operations.map(({ request, reply }) => [request.tag, reply?.type]));
+  for (const { client, request } of operations) if (client !== self.replace("n", "c")) changes.delete(request.tag);
+  return changes;
+}
 
 export const picture = pictureOf({
   names: PHONES,
   routine: "gossip",
   roles: {
     node: {
-      draw(view, { self, operations }) {
-        // Only Pat sends requests, so his latest one says what his phone should have.
-        const { request, reply } = (self === "n1" && operations.at(-1)) || {};
-        const isBack = (tag: string) => reply?.type === "remove_ok" && tag === request?.tag;
-        const items = view.tags.map((tag: string) => (isBack(tag) ? marked(tag, "back, though Pat removed it") : tag));
-        const isIgnored = reply?.type === "add_ok" && !view.tags.includes(request?.tag);
+      draw(view, world) {
+        const changes = ownChanges(world);
+        const who = world.name(world.self.replace("n", "c"));
+        const isBack = (tag: string) => changes.get(tag) === "remove_ok";
+        const items = view.tags.map((tag: string) => (isBack(tag) ? marked(tag, `back, though ${who} removed it`) : tag));
+        const ignored = [...changes.keys()].filter((tag) => changes.get(tag) === "add_ok" && !view.tags.includes(tag));
         return [
-          tags("tags", isIgnored ? [...items, missing(request?.tag, "absent, though Pat just added it")] : items),
+          tags("tags", [...items, ...ignored.map((tag) => missing(tag, `absent, though ${who} just added it`))]),
           ...(view.adds ? [rows("adds", view.adds)] : []),
           ...(view.removed ? [tags("removed", view.removed)] : []),
         ];
       },
       badge: (view) => [view.tags.join(", ") || "no tags"],
-      changed({ tags: [tag] }, { tags: [before] }) {
-        if (tag === before) return "";
-        return tag ? `now has the tag ${tag}` : `no longer has the tag ${before}`;
+      changed(view, before) {
+        const added = view.tags.find((tag: string) => !before.tags.includes(tag));
+        const removed = before.tags.find((tag: string) => !view.tags.includes(tag));
+        if (added) return `now has the tag ${added}`;
+        return removed ? `no longer has the tag ${removed}` : "";
       },
     },
   },
@@ -32,7 +42,9 @@ export const picture = pictureOf({
     remove: ({ tag }) => [`remove ${tag}`, `{from} removes the tag ${tag}`],
     add_ok: (_, { tag }) => [`added ${tag}`, `{to} is told that ${tag} was added`, "good"],
     remove_ok: (_, { tag }) => [`removed ${tag}`, `{to} is told that ${tag} was removed`, "good"],
+    read_ok: (reply) => [reply.tags.join(", ") || "no tags", `{to} sees ${reply.tags.join(", ") || "no tags"}`],
     state: () => ["gossip", "", "quiet"],
   },
+  fits: () => true,
   requests: () => ({ "Add lake": { type: "add", tag: "lake" }, "Remove lake": { type: "remove", tag: "lake" } }),
 });

@@ -31,14 +31,16 @@ const atParticipant: Standing = (order, { prepared, committed }, world) => {
   return order in other.committed ? marked(free, "but the other service committed") : free;
 };
 
+const ordersOf = ({ operations }: World): number[] => operations.flatMap(({ request }) => request.order ?? []);
+
 const role = (standing: Standing): Role => ({
   draw(view, world) {
-    const orders = world.operations.map(({ request }) => request.order);
-    return [rows("orders", Object.fromEntries(orders.map((order) => [`#${order}`, standing(order, view, world)])))];
+    const orders = ordersOf(world).map((order) => [`#${order}`, standing(order, view, world)]);
+    return [rows("orders", Object.fromEntries(orders))];
   },
   badge(view, world) {
-    const latest = world.operations.at(-1);
-    const item = latest && standing(latest.request.order, view, world);
+    const latest = ordersOf(world).at(-1);
+    const item = latest && standing(latest, view, world);
     return typeof item === "object" ? [item.text, item.tone === "accent" ? undefined : item.tone] : undefined;
   },
   changed: () => "",

@@ -47,6 +47,8 @@ export interface Lesson {
   reword?(finding: string): string;
   /** The editor draws a failed check with this picture if it tells the truth about each of the run's operations. */
   fits?(operation: Operation): boolean;
+  /** The variant to try instead for a failed check, such as the same picture of the key that the finding names. */
+  about?(finding: string): Lesson;
 }
 
 const MAX_DRAWINGS = 6;

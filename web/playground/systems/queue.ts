@@ -251,7 +251,7 @@ class QueueObserver implements Observer {
     const chips: Record<Task["state"], Omit<Chip, "text">> = {
       waiting: { tone: "quiet", note: attempt > 0 ? `failed ${attempt}×` : undefined },
       leased: rival
-        ? { tone: "bad", note: `both ${this.#cast.name(rival)} and ${holder}` }
+        ? { tone: "bad", note: `${holder}, but also ${this.#cast.name(rival)}` }
         : { tone: "accent", note: again ? `${holder}, ${again}` : holder },
       expired: { tone: "warning", note: `was ${holder}'s` },
       done: intruder

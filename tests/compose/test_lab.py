@@ -144,6 +144,13 @@ class LabInAContainer(unittest.TestCase):
     def test_the_queue_runs_in_the_network_of_an_engine_that_is_here(self):
         self.go_through()
 
+    def test_the_queue_keeps_running_while_other_processes_come_and_go(self):
+        self.lab_ok("--container", "up", "queue", "-d", f"--port=queue={free_port()}")
+        churn = "for _ in {1..10000}; do /bin/true; done"
+        with subprocess.Popen(["docker", "exec", self.containers(), "bash", "-c", churn]):
+            for _ in range(15):
+                self.assertEqual(set(self.states().values()), {"running"})
+
     def test_the_queue_is_published_by_an_engine_that_is_elsewhere(self):
         docker = COPY.parent / "bin/docker"
         docker.parent.mkdir(exist_ok=True)

@@ -112,10 +112,11 @@ container_is_used() {
     kill -0 "${file##*/}" 2>/dev/null && return 0
     rm -f "$file"
   done
-  docker exec "$container" bash -c "awk '
+  # A process may end before its file is read, which cat survives and awk does not.
+  docker exec "$container" bash -c "cat /proc/[0-9]*/status | awk '
     /^Name:/ { name = \$2 }
-    /^State:/ && \$2 != \"Z\" && name !~ /^(bash|sleep|socat|m?awk)\$/ { used = 1 }
-    END { exit !used }' /proc/[0-9]*/status 2>/dev/null" 2>/dev/null
+    /^State:/ && \$2 != \"Z\" && name !~ /^(bash|sleep|socat|cat|m?awk)\$/ { used = 1 }
+    END { exit !used }'" 2>/dev/null
 }
 
 start_container() {

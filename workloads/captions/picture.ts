@@ -21,7 +21,7 @@ const isVector = (value: View): boolean => NODES.some((id) => typeof value?.[id]
 
 function captionsOf(view: View): Chip[] {
   if ("caption" in view) return [{ text: view.caption, note: stampOf(view.time) }];
-  if (!Object.values(view).every(isVector)) throw new Error("a reader's view of another shape gets the default picture");
+  if (!Object.values(view).every(isVector)) throw new Error("a view of another shape gets the default picture");
   return Object.keys(view).map((text) => ({ text, note: vectorOf(view[text]) }));
 }
 

@@ -4,7 +4,7 @@ import { pictureOf } from "../../web/playground/systems/generic.ts";
 import type { World } from "../../web/playground/systems/world.ts";
 import { PHONES } from "../broadcast/picture.ts";
 
-/** The reply to each tag's latest change, if all of them were made on this phone. It says what the phone should have. */
+/** The reply to each tag's latest change, if all were made on this phone. It says what the phone should have. */
 function ownChanges({ self, operations }: World): Map<string, string | undefined> {
   const changes = new Map(operations.map(({ request, reply }) => [request.tag, reply?.type]));
   for (const { client, request } of operations) if (client !== self.replace("n", "c")) changes.delete(request.tag);
@@ -19,8 +19,9 @@ export const picture = pictureOf({
       draw(view, world) {
         const changes = ownChanges(world);
         const who = world.name(world.self.replace("n", "c"));
-        const isBack = (tag: string) => changes.get(tag) === "remove_ok";
-        const items = view.tags.map((tag: string) => (isBack(tag) ? marked(tag, `back, though ${who} removed it`) : tag));
+        const items = view.tags.map((tag: string) =>
+          changes.get(tag) === "remove_ok" ? marked(tag, `back, though ${who} removed it`) : tag,
+        );
         const ignored = [...changes.keys()].filter((tag) => changes.get(tag) === "add_ok" && !view.tags.includes(tag));
         return [
           tags("tags", [...items, ...ignored.map((tag) => missing(tag, `absent, though ${who} just added it`))]),

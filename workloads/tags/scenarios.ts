@@ -1,4 +1,4 @@
-// The playgrounds of "Replicated data types". Only Pat sends requests, so his last reply is the last change.
+// The playgrounds of "Replicated data types".
 import { all, firstOf, holds, not, says } from "../../web/playground/goals.ts";
 import { client, type Scenario } from "../../web/playground/scenarios/scenario.ts";
 import { phones } from "../broadcast/scenarios.ts";

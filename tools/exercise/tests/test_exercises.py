@@ -110,4 +110,4 @@ class Exercises(Sample):
         self.assertIn("raft_support.py", raft["support"])
         self.assertIn("nodes=1", exported["albums"]["c++"]["steps"][0]["settings"])
         self.assertIn(14, exported["worker-dies"]["c++"]["steps"][0]["failing_seeds"])
-        self.assertEqual([step["seeds"] for step in exported["own-store"]["python"]["steps"]], [100, 100, 30])
+        self.assertEqual([step["seeds"] for step in exported["own-store"]["python"]["steps"]], [100, 100, 15])

@@ -66,7 +66,7 @@ export const pictureWith = (clocks: Record<string, string> = {}): System =>
       read_ok: ({ captions }) => [quoted(captions), `{to} sees ${quoted(captions)}`],
       state: () => ["gossip", "", "quiet"],
     },
-    fits: () => Object.keys(clocks).length === 0,
+    fits: () => Object.keys(clocks).length === 0, // in a check, other clocks are wrong
     requests: (_, serial) => ({
       "Write a caption": { type: "edit", caption: unique(["dusk", "dawn", "mist", "reeds"], serial) },
     }),

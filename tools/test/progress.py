@@ -7,10 +7,12 @@ import time
 from pathlib import Path
 
 SECONDS_BETWEEN_LINES = 20  # without a terminal
+LOG_COLUMNS = 120  # a command may name every chapter
 COUNTS = {
     r"\[(\d+)/(\d+)\] (?:Building|Linking|Generating) ": r"compiling, \1 of \2",  # Ninja
     r" *(\d+)/(\d+) Test +#": r"testing, \1 of \2",  # ctest
     r"([a-z]+) (\d+) of (?!1:)(\d+): ": r"\1 \2 of \3",  # our own tools
+    r" *✔ (.+) \([\d.]+ms\)": r"passed: \1",  # Node, which does not know how many tests there are
 }
 
 
@@ -59,6 +61,6 @@ class Progress:
         if sys.stdout.isatty():
             say(line[: shutil.get_terminal_size().columns - 1], end="")
         elif now - self._shown >= SECONDS_BETWEEN_LINES or (count and not self._has_counted):
-            say(line)
+            say(line[:LOG_COLUMNS])
             self._shown = now
             self._has_counted |= bool(count)

@@ -136,6 +136,13 @@ class Summary(Project):
             self.write({"seen": ""})
             self.assertIn("1 passed", running.stdout.read())
 
+    def test_a_log_names_the_latest_of_nodes_tests(self):
+        tests = "echo '✔ the editor opens (12.5ms)'; until test -e seen; do sleep 0.1; done"
+        self.write({"tools/test/parts.txt": f'part pages opens\nminutes 0\nrun sh -c "{tests}"\n'})
+        with self.start("--within", "0.5") as running:
+            self.assertTrue(any(line.endswith("passed: the editor opens\n") for line in running.stdout))
+            self.write({"seen": ""})
+
     def test_a_program_that_is_not_there_is_a_failure(self):
         status, shown = self.run_parts("missing")
         self.assertEqual(status, 1)

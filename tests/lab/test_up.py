@@ -51,6 +51,17 @@ class Up(LabTest):
         self.assertEqual([pid for pid in pids if alive(pid)], [])
         self.assertIn("Nothing is running", self.lab_ok("status"))
 
+    def test_a_command_is_read_in_full_although_children_end_meanwhile(self):
+        self.lab_ok("up", "web", "-d")
+        supervisor = self.supervisor_pid()
+        with socket.socket(socket.AF_UNIX) as caller:
+            caller.connect(str(self.state / "run/control"))
+            for _ in range(5):
+                time.sleep(0.05)
+                os.kill(supervisor, signal.SIGCHLD)
+            caller.sendall(b"kill\tone\n")
+            self.assertTrue(caller.recv(100).startswith(b"ok"))
+
     def test_port_moves_a_system(self):
         moved = free_port()
         self.lab_ok("up", "web", "-d", "--port", f"web={moved}")

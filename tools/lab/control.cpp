@@ -61,8 +61,13 @@ int make_socket(long patience_ms) {
 // Reads up to the end of the line; what is longer than a line may be is cut.
 std::string read_line(int fd) {
   std::string line;
-  char c = 0;
-  while (line.size() < max_line_bytes && read(fd, &c, 1) == 1 && c != '\n') line += c;
+  while (line.size() < max_line_bytes) {
+    char c = 0;
+    const ssize_t got = read(fd, &c, 1);
+    if (got < 0 && errno == EINTR) continue;  // SA_RESTART does not apply to a read with a timeout
+    if (got != 1 || c == '\n') break;
+    line += c;
+  }
   return line;
 }
 
@@ -98,7 +103,7 @@ void ControlServer::serve(const std::function<std::string(const std::string&)>& 
   fcntl(caller, F_SETFD, FD_CLOEXEC);
   fcntl(caller, F_SETFL, 0);
   // One that says nothing must not hold up the rest.
-  const timeval wait{.tv_sec = 0, .tv_usec = 200'000};
+  const timeval wait{.tv_sec = 1, .tv_usec = 0};
   setsockopt(caller, SOL_SOCKET, SO_RCVTIMEO, &wait, sizeof wait);
   setsockopt(caller, SOL_SOCKET, SO_SNDTIMEO, &wait, sizeof wait);
   send_line(caller, answer(read_line(caller)));

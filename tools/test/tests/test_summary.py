@@ -143,6 +143,14 @@ class Summary(Project):
             self.assertTrue(any(line.endswith("passed: the editor opens\n") for line in running.stdout))
             self.write({"seen": ""})
 
+    def test_a_log_cuts_a_long_progress_line(self):
+        tests = f"echo '✔ {'x' * 500} (1ms)'; until test -e seen; do sleep 0.1; done"
+        self.write({"tools/test/parts.txt": f'part pages opens\nminutes 0\nrun sh -c "{tests}"\n'})
+        with self.start("--within", "0.5") as running:
+            shown = next(line for line in running.stdout if "passed: x" in line)
+            self.write({"seen": ""})
+        self.assertEqual(len(shown.rstrip()), 120)
+
     def test_a_program_that_is_not_there_is_a_failure(self):
         status, shown = self.run_parts("missing")
         self.assertEqual(status, 1)

@@ -5,6 +5,9 @@ import { unique } from "../../web/playground/systems/system.ts";
 
 export const PHONES = ["Pat's phone", "Ann's phone", "Bob's phone"];
 
+/** Each client uses the phone with its own number. */
+export const ownerOf = (phone: string): string => phone.replace("n", "c");
+
 const TAGS = ["owl", "fog", "ice", "elk", "sun", "hut", "pine", "lake", "peak", "snow", "dusk", "trail"];
 
 /** In the code, a tag is a number. */

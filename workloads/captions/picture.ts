@@ -5,7 +5,7 @@ import { missing, tags } from "../../web/playground/systems/drawings.ts";
 import { pictureOf } from "../../web/playground/systems/generic.ts";
 import { type System, unique } from "../../web/playground/systems/system.ts";
 import type { Operation, View, World } from "../../web/playground/systems/world.ts";
-import { PHONES } from "../broadcast/picture.ts";
+import { ownerOf, PHONES } from "../broadcast/picture.ts";
 
 /** A Lamport timestamp stays far below this, and a wall clock's milliseconds far above. */
 const WALL_CLOCK = 1e9;
@@ -27,8 +27,6 @@ function captionsOf(view: View): Chip[] {
 
 const quoted = (captions: string[]): string => captions.map((text) => `“${text}”`).join(" and ") || "no caption";
 
-const phoneOf = ({ client }: Operation): string => client.replace("c", "n");
-
 const carries = (message: Data, caption: string): boolean => JSON.stringify(message).includes(`"${caption}"`);
 
 /** No phone has the edit, although nobody who had seen it wrote another. */
@@ -37,7 +35,7 @@ function isLost(edit: Operation, { views, operations, messages }: World): boolea
   const hadSeen = (later: Operation) =>
     later.client === edit.client ||
     messages.some(({ to, body, ends, fate }) => {
-      return to === phoneOf(later) && fate === "delivered" && ends < later.at && carries(body, caption);
+      return ownerOf(to) === later.client && fate === "delivered" && ends < later.at && carries(body, caption);
     });
   const isKept = Object.values(views).some((view) => captionsOf(view).some(({ text }) => text === caption));
   return !isKept && !operations.some((later) => later.request.type === "edit" && later.at > edit.at && hadSeen(later));
@@ -51,8 +49,8 @@ export const pictureWith = (clocks: Record<string, string> = {}): System =>
     roles: {
       node: {
         draw(view, world) {
-          const own = world.operations.filter((one) => phoneOf(one) === world.self && one.reply?.type === "edit_ok");
-          const lost = own.filter((edit) => isLost(edit, world));
+          const own = world.operations.filter(({ client }) => client === ownerOf(world.self));
+          const lost = own.filter((one) => one.reply?.type === "edit_ok" && isLost(one, world));
           const gaps = lost.map(({ request }) => missing(request.caption, "acknowledged, then discarded"));
           return [tags("caption", [...captionsOf(view), ...gaps])];
         },

@@ -2,12 +2,12 @@
 import { marked, missing, rows, tags } from "../../web/playground/systems/drawings.ts";
 import { pictureOf } from "../../web/playground/systems/generic.ts";
 import type { World } from "../../web/playground/systems/world.ts";
-import { PHONES } from "../broadcast/picture.ts";
+import { ownerOf, PHONES } from "../broadcast/picture.ts";
 
 /** The reply to each tag's latest change, if all were made on this phone. It says what the phone should have. */
 function ownChanges({ self, operations }: World): Map<string, string | undefined> {
   const changes = new Map(operations.map(({ request, reply }) => [request.tag, reply?.type]));
-  for (const { client, request } of operations) if (client !== self.replace("n", "c")) changes.delete(request.tag);
+  for (const { client, request } of operations) if (client !== ownerOf(self)) changes.delete(request.tag);
   return changes;
 }
 
@@ -18,7 +18,7 @@ export const picture = pictureOf({
     node: {
       draw(view, world) {
         const changes = ownChanges(world);
-        const who = world.name(world.self.replace("n", "c"));
+        const who = world.name(ownerOf(world.self));
         const items = view.tags.map((tag: string) =>
           changes.get(tag) === "remove_ok" ? marked(tag, `back, though ${who} removed it`) : tag,
         );

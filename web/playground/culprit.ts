@@ -3,6 +3,7 @@ import type { Operation } from "../editor/explanation.ts";
 import type { Finding } from "../engine/events.ts";
 import type { Flight, Recording } from "./recording.ts";
 import { SYSTEMS } from "./systems/index.ts";
+import { type Actor, actorOf } from "./systems/system.ts";
 import { historyOf } from "./systems/world.ts";
 
 /** `from` is just before the request that goes wrong, and by `at` the picture shows what is wrong. */
@@ -63,4 +64,12 @@ export function blame(recording: Recording, { at, text }: Finding, operations: O
   if (moment.flight) moment.flight.tone = "bad";
   narrate(recording, moment);
   recording.culprit = { ...moment, from: Math.max(0, moment.from), text, operations };
+}
+
+/** The clients that have no part in a failure: they only make final requests, and none of those is blamed. */
+export function bystandersOf({ run, clients, culprit }: Recording): Actor[] {
+  if (!culprit || !run.events.some(({ data }) => data?.command?.final)) return [];
+  const earlier = run.events.filter(({ kind, data }) => kind === "call" && !data?.command?.final).map(actorOf);
+  const blamed = [...culprit.operations.map(({ client }) => client), culprit.flight?.from, culprit.flight?.to];
+  return clients.filter((client) => !earlier.includes(client) && !blamed.includes(client));
 }

@@ -3,6 +3,7 @@ import { makeSvg } from "../../lib/page/cluster.js";
 import { keep, setAttribute, setText } from "../../lib/page/part.js";
 import { element } from "../editor/dom.ts";
 import { type Axis, axisOf, LABEL_PX, type Point, yOf } from "./axis.ts";
+import { bystandersOf } from "./culprit.ts";
 import type { Flight, Recording } from "./recording.ts";
 import { shortened } from "./systems/defaults.ts";
 import { type Actor, seconds } from "./systems/system.ts";
@@ -57,13 +58,15 @@ export class Diagram {
   load(recording: Recording, flights: Flight[]): void {
     const { nodes, system, name, outages } = recording;
     const faulty = outages.flatMap(({ actors }) => actors);
-    const active = new Set([...recording.flights.flatMap(({ from, to }) => [from, to]), ...faulty]);
+    const bystanders = bystandersOf(recording);
+    const isDrawn = ({ from, to }: Flight) => !bystanders.includes(from) && !bystanders.includes(to);
+    const active = new Set([...recording.flights.filter(isDrawn).flatMap(({ from, to }) => [from, to]), ...faulty]);
     const clients = recording.clients.filter((client) => !this.#isReplay || active.has(client));
     const isLeft = (client: Actor) => system.place(client, recording).x <= 0.5;
     this.#lanes = [...clients.filter(isLeft), ...nodes, ...clients.filter((client) => !isLeft(client))];
     this.#names.replaceChildren(...this.#lanes.map((actor) => element("span", {}, name(actor))));
-    [this.#recording, this.#flights] = [recording, flights];
-    this.#axis = axisOf(recording, flights, this.#isReplay);
+    [this.#recording, this.#flights] = [recording, flights.filter(isDrawn)];
+    this.#axis = axisOf(recording, this.#flights, this.#isReplay);
   }
 
   /** Scrolls just far enough to show `now`. */

@@ -7,7 +7,9 @@ import { coreOf } from '../editor/answer.ts';
 import { check } from '../editor/check.ts';
 import { recordingOf } from '../editor/replay.ts';
 import { execute } from '../engine/node.ts';
+import { bystandersOf } from '../playground/culprit.ts';
 import { sceneAt } from '../playground/scene.ts';
+import { marksOf } from '../playground/tests/play.mjs';
 import { exportExercises } from '../site/exercises.ts';
 
 /** The blamed message, the marks, and the caption. */
@@ -31,9 +33,11 @@ for (const exercise of exportExercises().filter(({ name, system }) => name in EX
 
     const recording = recordingOf(exercise, failures.at(-1));
     const { at, flight } = recording.culprit;
-    const drawings = sceneAt(recording, at).table.rows.flatMap((row) => row.drawings ?? []);
-    const marks = drawings.flatMap(({ chips }) => chips).flatMap(({ mark }) => mark ?? []);
+    const marks = marksOf(sceneAt(recording, at));
     const caption = recording.notes.findLast((note) => note.at <= at).text;
     assert.match(`${flight?.label} | ${marks} | ${caption}`, EXPECTED[exercise.name]);
+    const bystanders = bystandersOf(recording);
+    assert.ok(!bystanders.includes(flight?.from) && !bystanders.includes(flight?.to));
+    if (exercise.name === 'backfill') assert.deepEqual(bystanders, ['c1', 'c2', 'c4']); // the finding cites c5
   });
 }

@@ -16,10 +16,8 @@ import { sandbox } from '../scenarios/sandbox.ts';
 import { sceneAt } from '../scene.ts';
 import { historyOf } from '../systems/world.ts';
 import { entriesOf, showsEntry, showsMessage, stateAt } from '../trace.ts';
-import { play } from './play.mjs';
+import { marksOf, play } from './play.mjs';
 
-const marksOf = ({ table }) =>
-  table.rows.flatMap(({ drawings = [] }) => drawings.flatMap((drawing) => drawing.chips)).filter(({ mark }) => mark);
 const memberOf = ({ members }, name) => members.find(({ title }) => title === name);
 
 const solve = (scenario) =>

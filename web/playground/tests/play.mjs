@@ -22,3 +22,7 @@ export async function play(scenario, moves, tab) {
   }
   return outcome;
 }
+
+/** What the scene's drawings mark as wrong. */
+export const marksOf = ({ table }) =>
+  table.rows.flatMap(({ drawings = [] }) => drawings.flatMap(({ chips }) => chips)).flatMap(({ mark }) => mark || []);

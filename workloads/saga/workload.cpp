@@ -63,7 +63,7 @@ void check_member(const History& history, const std::vector<std::size_t>& orders
   }
   const Json& listed = history.operations[last].reply["balances"][member];
   const Json balance = listed.is_null() ? opening_balance : listed;
-  if (balance == opening_balance - cost && cost <= opening_balance) return;
+  if (cost <= opening_balance && balance == opening_balance - cost) return;
   std::string what = member + " began with " + std::to_string(opening_balance) +
                      " credits and got prints for " + std::to_string(cost);
   if (cost <= opening_balance) {

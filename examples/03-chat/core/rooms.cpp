@@ -107,7 +107,8 @@ std::optional<Result> Rooms::answer_to(const Say& say, Number seen) const {
   if (!has_space_) return refused(Refusal::no_space);
   if (journal_.held().size() >= config_.max_waiting) return refused(Refusal::too_busy);
   const bool is_full = found == rooms_.end() && rooms_.size() >= config_.max_rooms;
-  return is_full ? std::optional<Result>(refused(Refusal::too_many_rooms)) : std::nullopt;
+  if (is_full) return refused(Refusal::too_many_rooms);
+  return std::nullopt;
 }
 
 void Rooms::save(core::NodeId server, const Forward& forward, const Say& say, Ready& ready) {

@@ -276,6 +276,15 @@ test('a failure opens beside the code, at the moment that goes wrong [short]', T
   assert.equal(await heading.isVisible(), true);
 });
 
+test("a failure's timeline has no lane for a client that has no part in it", TIMEOUT, async (context) => {
+  const page = await inChromium(context);
+  const { host, check, starter } = await openEditor(tabOf(page), 'backfill', 'typescript');
+  await check(starter);
+  await page.locator(`${host} text.pg-culprit`).waitFor();
+  const clients = await page.locator(`${host} .pg-lanes > span`, { hasText: 'Client' }).allTextContents();
+  assert.deepEqual(clients, ['Client 5']); // the one that the finding cites
+});
+
 test("a lesson's picture survives a renamed field, and a print appears in a replay", TIMEOUT, async (context) => {
   const { page, editor, press, replay, printing } = await failedLeaseLock(context);
   assert.match(await editor.locator('.ex-failure > strong').innerText(), /^\w+\.jpg was added, but is not in/);

@@ -1,6 +1,6 @@
 // Finds the moment at which a failed run goes wrong, and the message that shows it.
 import type { Operation } from "../editor/explanation.ts";
-import type { Finding } from "../engine/events.ts";
+import type { Event, Finding } from "../engine/events.ts";
 import type { Flight, Recording } from "./recording.ts";
 import { SYSTEMS } from "./systems/index.ts";
 import { type Actor, actorOf } from "./systems/system.ts";
@@ -12,6 +12,8 @@ export type Culprit = Moment & { text: string; operations: Operation[] };
 
 /** A handler runs within this time after its message has arrived. */
 const TURN_US = 1000;
+
+const isFinalRequest = ({ data }: Event) => data?.command?.final;
 
 /** When the lesson's picture comes to mark something as wrong, if it still does at `until`. */
 function markedSince(recording: Recording, until: number): number | undefined {
@@ -47,29 +49,30 @@ function momentAt({ run, flights, latency, end }: Recording, at: number, text: s
   return { from: ((arrived[0] ?? flight)?.sent ?? at) - latency, at, flight };
 }
 
-/** Otherwise the caption would be that of some earlier, unrelated event. */
-function narrate({ notes, name }: Recording, { from, at, flight }: Moment): void {
+/** Otherwise the caption would be that of an unrelated event: an earlier one, or a bystander's. */
+function narrate(recording: Recording, { from, at, flight }: Moment): void {
+  const { notes, name } = recording;
   const index = notes.findLastIndex((note) => note.at <= at);
-  if (notes[index]?.at >= from) return;
+  if (notes[index]?.at >= from && !bystandersOf(recording).some((client) => client === notes[index].actor)) return;
   const sent = flight && `${name(flight.from)} sends “${flight.label}” to ${name(flight.to)}.`;
   notes.splice(index + 1, 0, { at, tone: "bad", text: sent ?? "It has gone wrong by now." });
 }
 
 /** Sets the culprit. A finding about the final state does not say when it arose, so then the picture's marks decide. */
 export function blame(recording: Recording, { at, text }: Finding, operations: Operation[] = []): void {
-  const isFinal = at >= (recording.run.events.find(({ data }) => data?.command?.final)?.at ?? recording.end);
+  const isFinal = at >= (recording.run.events.find(isFinalRequest)?.at ?? recording.end);
   let moment = momentAt(recording, (isFinal && markedSince(recording, at)) || at, text);
   const times = operations.map(({ called, returned }) => returned ?? called);
   if (!moment.flight && times.length > 0) moment = momentAt(recording, Math.max(...times), text);
   if (moment.flight) moment.flight.tone = "bad";
-  narrate(recording, moment);
   recording.culprit = { ...moment, from: Math.max(0, moment.from), text, operations };
+  narrate(recording, moment);
 }
 
 /** The clients that have no part in a failure: they only make final requests, and none of those is blamed. */
 export function bystandersOf({ run, clients, culprit }: Recording): Actor[] {
-  if (!culprit || !run.events.some(({ data }) => data?.command?.final)) return [];
-  const earlier = run.events.filter(({ kind, data }) => kind === "call" && !data?.command?.final).map(actorOf);
+  if (!culprit || !run.events.some(isFinalRequest)) return [];
+  const earlier = run.events.filter((event) => event.kind === "call" && !isFinalRequest(event)).map(actorOf);
   const blamed = [...culprit.operations.map(({ client }) => client), culprit.flight?.from, culprit.flight?.to];
   return clients.filter((client) => !earlier.includes(client) && !blamed.includes(client));
 }

@@ -19,7 +19,7 @@ const EXPECTED = {
   relay: /\| forgotten,never printed \|/,
   mvcc: /^read cash = \[\d+\] \|/,
   backfill: /^copy \| differs from the old store \|/,
-  'cut-over': /^get \|/, // among the final requests, over 10 s after the plan's last line
+  'cut-over': /^get \|.*\| Web 1 sends “get” to Old store\.$/, // a final request, over 10 s after the plan's last line
   'five-charges': /\| Billing sends “credit Ann” to Ledger\.$/,
 };
 

@@ -1,4 +1,5 @@
 #!/usr/bin/env python3
+# ANCHOR: all
 """A producer in Python: enqueues tasks one at a time."""
 
 import argparse
@@ -45,3 +46,4 @@ def main() -> int:
 
 if __name__ == "__main__":
     sys.exit(main())
+# ANCHOR_END: all

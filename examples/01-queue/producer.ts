@@ -1,3 +1,4 @@
+// ANCHOR: all
 // A producer in TypeScript: enqueues tasks one at a time.
 //
 //   node producer.ts [--server HOST:PORT] [--queue NAME] [--count N]
@@ -24,3 +25,4 @@ for (let number = 1; number <= flags.count && !stopping(); ++number) {
     console.log(`task ${answer.body.ids[0]}  stored`);
   }
 }
+// ANCHOR_END: all

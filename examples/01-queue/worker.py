@@ -1,4 +1,5 @@
 #!/usr/bin/env python3
+# ANCHOR: all
 """A worker in Python: leases tasks from a queue, one at a time, processes them and acks."""
 
 import argparse
@@ -89,3 +90,4 @@ def main() -> int:
 
 if __name__ == "__main__":
     sys.exit(main())
+# ANCHOR_END: all

@@ -1,3 +1,4 @@
+// ANCHOR: all
 // A worker in TypeScript: leases tasks from a queue, one at a time, processes them and acks.
 //
 //   node worker.ts [--server HOST:PORT] [--queue NAME] [--name NAME] [--work-ms N]
@@ -76,3 +77,4 @@ while (!stopping()) {
   }
   for (const task of answer.body.tasks) await doTask(task);
 }
+// ANCHOR_END: all

@@ -420,6 +420,7 @@ class Server:
         self.file.truncate(end)
         return records
 
+    # ANCHOR: save
     def save(self, records: list[Json]) -> list[Json]:
         if self.file:
             try:
@@ -429,6 +430,7 @@ class Server:
             except OSError as error:
                 raise SystemExit(f"server: {self.file.name}: {error.strerror}") from error
         return records
+    # ANCHOR_END: save
 
     def tell(self, given: Json) -> None:
         """Tells the core what has happened, and does what it wants done."""

@@ -29,6 +29,7 @@ class Node(raft.Server):
     def last_log_index(self) -> int:
         return len(self.log) - 1
 
+    # ANCHOR: on_start
     def on_start(self, saved: raft.Saved) -> None:
         # Step 5: a restarted server must keep every commitment that it made before the crash.
         self.current_term = saved.current_term
@@ -36,6 +37,7 @@ class Node(raft.Server):
         self.log = saved.log
 
         self.reset_election_timer()
+    # ANCHOR_END: on_start
 
     # ---- Leader election (section 5.2) --------------------------------------------------------
 
@@ -44,6 +46,7 @@ class Node(raft.Server):
         # Step 1: wait at least one election timeout. Servers must rarely time out together.
         self.set_timer(self.random_between(self.election_timeout_ms, 2 * self.election_timeout_ms))
 
+    # ANCHOR: observe_term
     def observe_term(self, term: int) -> None:
         """Called with the term of every request and every reply."""
         if term <= self.current_term:
@@ -57,6 +60,7 @@ class Node(raft.Server):
 
         # Since step 5: save what changed.
         self.save_term_and_vote(self.current_term, self.voted_for)
+    # ANCHOR_END: observe_term
 
     def on_timeout(self) -> None:
         """The timer has expired. It stays off until it is set again."""
@@ -66,6 +70,7 @@ class Node(raft.Server):
         else:
             self.start_election()
 
+    # ANCHOR: start_election-to-on_request_vote
     def start_election(self) -> None:
         """Runs again if the election times out without a winner."""
         # Step 1: try to become the leader of a new term.
@@ -89,11 +94,14 @@ class Node(raft.Server):
         if granted:
             self.voted_for = sender
             self.reset_election_timer()
+        # ANCHOR: send
         self.send(sender, RequestVoteReply(self.current_term, granted))
+        # ANCHOR_END: send
 
         # Since step 5: save a vote that we granted.
         if granted:
             self.save_term_and_vote(self.current_term, self.voted_for)
+    # ANCHOR_END: start_election-to-on_request_vote
 
     def is_log_up_to_date(self, candidate: RequestVote) -> bool:
         """The election restriction (section 5.4.1)."""
@@ -137,6 +145,7 @@ class Node(raft.Server):
 
     # ---- Log replication (section 5.3) --------------------------------------------------------
 
+    # ANCHOR: on_append_entries
     def on_append_entries(self, sender: int, request: AppendEntries) -> None:
         self.observe_term(request.term)
         # Step 1: the sender claims to lead. Decide whether to believe it, and act accordingly.
@@ -162,7 +171,9 @@ class Node(raft.Server):
 
         # Step 4: apply what the leader has committed, and never an entry that it doesn't have.
         self.commit_up_to(min(request.leader_commit, index))
+    # ANCHOR_END: on_append_entries
 
+    # ANCHOR: put_entry
     def put_entry(self, index: int, entry: Entry) -> None:
         """The only place where the log changes, on followers and on the leader."""
         # Step 2: make `entry` the last entry of the log, at `index`.
@@ -171,6 +182,7 @@ class Node(raft.Server):
 
         # Since step 5: save what changed.
         self.save_log(index, [entry])
+    # ANCHOR_END: put_entry
 
     def on_client_request(self, command: Command) -> bool:
         """Returns whether the command was accepted. Its client gets a reply when it is applied."""
@@ -185,6 +197,7 @@ class Node(raft.Server):
 
         return False
 
+    # ANCHOR: send_append_entries-to-on_append_entries_reply
     def send_append_entries(self, peer: int) -> None:
         request = AppendEntries(self.current_term, leader_commit=self.commit_index)
         # Step 3: give the peer what it may lack, in a form that it can verify.
@@ -211,21 +224,23 @@ class Node(raft.Server):
 
         # Since step 4: this reply may have completed a majority.
         self.advance_commit_index()
+    # ANCHOR_END: send_append_entries-to-on_append_entries_reply
 
     # ---- Commit (sections 5.3 and 5.4.2) ------------------------------------------------------
 
+    # ANCHOR: advance_commit_index
     def advance_commit_index(self) -> None:
-        # SOLUTION: lost-change
+        # ANCHOR: exercise-lost-change-advance_commit_index
         """The leader's commit rule. Figure 8 shows why counting replicas is not enough."""
         # Step 4: commit as much as no future leader can overwrite.
         replicated = sorted([self.last_log_index(), *self.match_index.values()], reverse=True)
         index = replicated[self.majority - 1]
         if self.log[index].term == self.current_term:
             self.commit_up_to(index)
-        # STARTER:
-        #| """Commits an entry as soon as the leader has it."""
-        #| self.commit_up_to(self.last_log_index())
+        # ANCHOR_END: exercise-lost-change-advance_commit_index
+    # ANCHOR_END: advance_commit_index
 
+    # ANCHOR: commit_up_to
     def commit_up_to(self, index: int) -> None:
         """`index` may be lower than commit_index, which never decreases."""
         # Step 4: every committed command must be applied once, in log order.
@@ -233,6 +248,7 @@ class Node(raft.Server):
         while self.last_applied < self.commit_index:
             self.last_applied += 1
             self.apply(self.log[self.last_applied].command)
+    # ANCHOR_END: commit_up_to
 
 
 if __name__ == "__main__":

@@ -22,6 +22,7 @@ export class Node extends raft.Server {
     return this.log.length - 1;
   }
 
+  // ANCHOR: onStart
   onStart(saved: raft.Saved): void {
     // Step 5: a restarted server must keep every commitment that it made before the crash.
     this.currentTerm = saved.currentTerm;
@@ -30,6 +31,7 @@ export class Node extends raft.Server {
 
     this.resetElectionTimer();
   }
+  // ANCHOR_END: onStart
 
   // ---- Leader election (section 5.2) ------------------------------------------------------------
 
@@ -39,6 +41,7 @@ export class Node extends raft.Server {
     this.setTimer(this.randomBetween(this.electionTimeoutMs, 2 * this.electionTimeoutMs));
   }
 
+  // ANCHOR: observeTerm
   // Called with the term of every request and every reply.
   observeTerm(term: number): void {
     if (term <= this.currentTerm) return;
@@ -51,6 +54,7 @@ export class Node extends raft.Server {
     // Since step 5: save what changed.
     this.saveTermAndVote(this.currentTerm, this.votedFor);
   }
+  // ANCHOR_END: observeTerm
 
   // The timer has expired. It stays off until it is set again.
   onTimeout(): void {
@@ -59,6 +63,7 @@ export class Node extends raft.Server {
     else this.startElection();
   }
 
+  // ANCHOR: startElection-to-onRequestVote
   // Runs again if the election times out without a winner.
   startElection(): void {
     // Step 1: try to become the leader of a new term.
@@ -87,11 +92,14 @@ export class Node extends raft.Server {
       this.votedFor = sender;
       this.resetElectionTimer();
     }
+    // ANCHOR: send
     this.send(sender, { type: "RequestVoteReply", term: this.currentTerm, voteGranted });
+    // ANCHOR_END: send
 
     // Since step 5: save a vote that we granted.
     if (voteGranted) this.saveTermAndVote(this.currentTerm, this.votedFor);
   }
+  // ANCHOR_END: startElection-to-onRequestVote
 
   // The election restriction (section 5.4.1).
   isLogUpToDate(candidate: raft.RequestVote): boolean {
@@ -141,6 +149,7 @@ export class Node extends raft.Server {
 
   // ---- Log replication (section 5.3) ------------------------------------------------------------
 
+  // ANCHOR: onAppendEntries
   onAppendEntries(sender: number, request: raft.AppendEntries): void {
     this.observeTerm(request.term);
     // Step 1: the sender claims to lead. Decide whether to believe it, and act accordingly.
@@ -169,7 +178,9 @@ export class Node extends raft.Server {
     // Step 4: apply what the leader has committed, and never an entry that it doesn't have.
     this.commitUpTo(Math.min(request.leaderCommit, index));
   }
+  // ANCHOR_END: onAppendEntries
 
+  // ANCHOR: putEntry
   // The only place where the log changes, on followers and on the leader.
   putEntry(index: number, entry: raft.Entry): void {
     // Step 2: make `entry` the last entry of the log, at `index`.
@@ -179,6 +190,7 @@ export class Node extends raft.Server {
     // Since step 5: save what changed.
     this.saveLog(index, [entry]);
   }
+  // ANCHOR_END: putEntry
 
   // Returns whether the command was accepted. Its client gets a reply when it is applied.
   onClientRequest(command: raft.Command): boolean {
@@ -195,6 +207,7 @@ export class Node extends raft.Server {
     return false;
   }
 
+  // ANCHOR: sendAppendEntries
   sendAppendEntries(peer: number): void {
     const request: raft.AppendEntries = {
       type: "AppendEntries",
@@ -211,7 +224,9 @@ export class Node extends raft.Server {
 
     this.send(peer, request);
   }
+  // ANCHOR_END: sendAppendEntries
 
+  // ANCHOR: onAppendEntriesReply
   onAppendEntriesReply(sender: number, reply: Required<raft.AppendEntriesReply>): void {
     this.observeTerm(reply.term);
     // Step 3: learn from the reply, which may be late, repeated or out of order.
@@ -229,24 +244,24 @@ export class Node extends raft.Server {
     // Since step 4: this reply may have completed a majority.
     this.advanceCommitIndex();
   }
+  // ANCHOR_END: onAppendEntriesReply
 
   // ---- Commit (sections 5.3 and 5.4.2) ----------------------------------------------------------
 
-  // SOLUTION: lost-change
+  // ANCHOR: exercise-lost-change-advanceCommitIndex
   // The leader's commit rule. Figure 8 shows why counting replicas is not enough.
+  // ANCHOR: advanceCommitIndex
   advanceCommitIndex(): void {
     // Step 4: commit as much as no future leader can overwrite.
     const replicated = [this.lastLogIndex(), ...Object.values(this.matchIndex)].sort((a, b) => b - a);
     const index = replicated[this.majority - 1];
     if (this.log[index].term === this.currentTerm) this.commitUpTo(index);
   }
-  // STARTER:
-  //| // Commits an entry as soon as the leader has it.
-  //| advanceCommitIndex(): void {
-  //|   this.commitUpTo(this.lastLogIndex());
-  //| }
+  // ANCHOR_END: advanceCommitIndex
+  // ANCHOR_END: exercise-lost-change-advanceCommitIndex
 
   // `index` may be lower than commitIndex, which never decreases.
+  // ANCHOR: commitUpTo
   commitUpTo(index: number): void {
     // Step 4: every committed command must be applied once, in log order.
     this.commitIndex = Math.max(this.commitIndex, index);
@@ -255,6 +270,7 @@ export class Node extends raft.Server {
       this.apply(this.log[this.lastApplied].command);
     }
   }
+  // ANCHOR_END: commitUpTo
 }
 
 if (import.meta.main ?? true) raft.serve(Node);

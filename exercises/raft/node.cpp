@@ -34,6 +34,7 @@ struct Node final : Server {
 
   Index last_log_index() const { return log.size() - 1; }
 
+  // ANCHOR: on_start
   void on_start(const Saved& saved) override {
     // Step 5: a restarted server must keep every commitment that it made before the crash.
     current_term = saved.current_term;
@@ -42,6 +43,7 @@ struct Node final : Server {
 
     reset_election_timer();
   }
+  // ANCHOR_END: on_start
 
   // ---- Leader election (section 5.2) ------------------------------------------------------------
 
@@ -51,6 +53,7 @@ struct Node final : Server {
     set_timer(random_between(election_timeout_ms, 2 * election_timeout_ms));
   }
 
+  // ANCHOR: observe_term
   /// Called with the term of every request and every reply.
   void observe_term(Term term) {
     if (term <= current_term) return;
@@ -63,6 +66,7 @@ struct Node final : Server {
     // Since step 5: save what changed.
     save_term_and_vote(current_term, voted_for);
   }
+  // ANCHOR_END: observe_term
 
   /// The timer has expired. It stays off until it is set again.
   void on_timeout() override {
@@ -74,6 +78,7 @@ struct Node final : Server {
     }
   }
 
+  // ANCHOR: start_election-to-on_request_vote
   /// Runs again if the election times out without a winner.
   void start_election() {
     // Step 1: try to become the leader of a new term.
@@ -100,11 +105,14 @@ struct Node final : Server {
       voted_for = sender;
       reset_election_timer();
     }
+    // ANCHOR: send
     send(sender, RequestVoteReply{current_term, granted});
+    // ANCHOR_END: send
 
     // Since step 5: save a vote that we granted.
     if (granted) save_term_and_vote(current_term, voted_for);
   }
+  // ANCHOR_END: start_election-to-on_request_vote
 
   /// The election restriction (section 5.4.1).
   bool is_log_up_to_date(const RequestVote& candidate) const {
@@ -154,6 +162,7 @@ struct Node final : Server {
 
   // ---- Log replication (section 5.3) ------------------------------------------------------------
 
+  // ANCHOR: on_append_entries
   void on_append_entries(NodeId sender, const AppendEntries& request) override {
     observe_term(request.term);
     // Step 1: the sender claims to lead. Decide whether to believe it, and act accordingly.
@@ -178,7 +187,9 @@ struct Node final : Server {
     // Step 4: apply what the leader has committed, and never an entry that it doesn't have.
     commit_up_to(std::min(request.leader_commit, index));
   }
+  // ANCHOR_END: on_append_entries
 
+  // ANCHOR: put_entry
   /// The only place where the log changes, on followers and on the leader.
   void put_entry(Index index, const Entry& entry) {
     // Step 2: make `entry` the last entry of the log, at `index`.
@@ -188,6 +199,7 @@ struct Node final : Server {
     // Since step 5: save what changed.
     save_log(index, {entry});
   }
+  // ANCHOR_END: put_entry
 
   /// Returns whether the command was accepted. Its client gets a reply when it is applied.
   bool on_client_request(const Command& command) override {
@@ -204,6 +216,7 @@ struct Node final : Server {
     return false;
   }
 
+  // ANCHOR: send_append_entries
   void send_append_entries(NodeId peer) {
     AppendEntries request{.term = current_term, .leader_commit = commit_index};
     // Step 3: give the peer what it may lack, in a form that it can verify.
@@ -213,7 +226,9 @@ struct Node final : Server {
 
     send(peer, request);
   }
+  // ANCHOR_END: send_append_entries
 
+  // ANCHOR: on_append_entries_reply
   void on_append_entries_reply(NodeId sender, const AppendEntriesReply& reply) override {
     observe_term(reply.term);
     // Step 3: learn from the reply, which may be late, repeated or out of order.
@@ -232,10 +247,12 @@ struct Node final : Server {
     // Since step 4: this reply may have completed a majority.
     advance_commit_index();
   }
+  // ANCHOR_END: on_append_entries_reply
 
   // ---- Commit (sections 5.3 and 5.4.2) ----------------------------------------------------------
 
   /// The leader's commit rule. Figure 8 shows why counting replicas is not enough.
+  // ANCHOR: advance_commit_index
   void advance_commit_index() {
     // Step 4: commit as much as no future leader can overwrite.
     std::vector<Index> replicated = {last_log_index()};
@@ -244,8 +261,10 @@ struct Node final : Server {
     const Index index = replicated[majority - 1];
     if (log[index].term == current_term) commit_up_to(index);
   }
+  // ANCHOR_END: advance_commit_index
 
   /// `index` may be lower than commit_index, which never decreases.
+  // ANCHOR: commit_up_to
   void commit_up_to(Index index) {
     // Step 4: every committed command must be applied once, in log order.
     commit_index = std::max(commit_index, index);
@@ -254,6 +273,7 @@ struct Node final : Server {
       apply(log[last_applied].command);
     }
   }
+  // ANCHOR_END: commit_up_to
 };
 
 AnyNode::Maker node_maker() { return AnyNode::maker_of<Node>(); }

@@ -52,7 +52,7 @@ MISTAKES = [
     ("Figure8CountsReplicasOnlyInTheCurrentTerm", "self.log[index].term == self.current_term", "True"),
     ("IgnoresAcknowledgmentsFromAnEarlierTerm", " or reply.term != self.current_term", ""),
     ("IgnoresAcknowledgmentsFromAnEarlierTerm", "self.match_index[peer] = 0", "self.match_index.setdefault(peer, 0)"),
-    ("RemembersItsTerm", f"{SAVE}\n\n    def on_timeout", "\n    def on_timeout"),
+    ("RemembersItsTerm", f"{SAVE}\n    # ANCHOR_END: observe_term", ""),
     ("RemembersItsVote", f"if granted:\n            {SAVE}", ""),
     ("RemembersItsVote", f"if granted:\n            {SAVE}", f"if granted and len(self.log) == 1: {SAVE}"),
     ("RemembersVotingForItself", f"{SAVE}\n\n    def on_request_vote", "\n    def on_request_vote"),

@@ -11,7 +11,7 @@ from pathlib import Path
 import diffs
 import listing
 import stages
-from exercises import ROOT, Exercise, folder_of, read_exercise, read_exercises
+from exercises import ROOT, Exercise, read_exercise, read_exercises
 
 # git ignores my/. The transcripts of the book have another folder, so that a reader's is left in peace.
 MINE = Path(os.environ.get("LAB_MINE", ROOT / "my")).absolute()
@@ -110,14 +110,15 @@ def step_flag(exercise: Exercise) -> str:
 
 def in_language(name: str, language: str) -> Exercise:
     """Raises Broken if it is not available in that language."""
-    if exercise := read_exercise(folder_of(name), language):
+    if exercise := read_exercise(stages.folder_of(name), language):
         return exercise
     raise stages.Broken(f"{name} is not available in {language}. These are: {', '.join(read_exercises(language))}")
 
 
 def begun(name: str, mine: Path = MINE) -> Exercise:
     """In the language in which it was started, by the files that are there; else in C++."""
-    versions = filter(None, (read_exercise(folder_of(name), language) for language in reversed(stages.LANGUAGES)))
+    folder = stages.folder_of(name)
+    versions = filter(None, (read_exercise(folder, language) for language in reversed(stages.LANGUAGES)))
     there = [one for one in versions if (mine / name / one.files[0]).exists()]
     complete = [one for one in there if all((mine / name / file).exists() for file in one.support)]
     return (complete or there or [in_language(name, stages.CPP)])[0]

@@ -136,10 +136,6 @@ def root_of(exercise: Path) -> Path:
     return exercise.parents[2 if exercise.parents[1].name == WORKLOADS.name else 1]
 
 
-def folder_of(name: str) -> Path:
-    return next(WORKLOADS.glob(f"*/{name}/exercise.toml"), EXERCISES / name / "exercise.toml").parent
-
-
 def harness_folder(exercise: Path, system: str) -> Path:
     if exercise.parents[1].name == WORKLOADS.name:
         return root_of(exercise) / "exercises" / "harness" / WORKLOADS.name
@@ -239,7 +235,7 @@ def exercise_of(table: Table, folder: Path, language: str, step: int) -> Exercis
     if not {keys.get("from", keys["to"]), keys["to"]} <= {stage.name for stage in stages}:
         usable += read_stages(shared, keys["files"], language, root)
     solution = stage_named(keys["to"], usable)
-    start = stage_named(keys["from"], usable) if "from" in keys else unsolved(solution, folder.name)
+    start = stage_named(keys["from"], usable) if "from" in keys else starter_of(solution, folder)
     support = {Path(path).name: (root / path).read_text("utf-8") for path in keys.get("support", [])}
     given = given_files(root / solution.folder, harness, keys["files"][0])
     support |= given
@@ -288,9 +284,9 @@ def main_of(files: Iterable[str], otherwise: str) -> str:
     return next((name for name in files if Path(name).stem == "main"), otherwise)
 
 
-def unsolved(solution: Stage, exercise: str) -> Stage:
-    """The starter that the exercise's markers describe. It claims no promises of its own."""
-    return replace(solution, keeps=(), breaks="", begins=(*solution.begins, exercise))
+def starter_of(solution: Stage, exercise: Path) -> Stage:
+    """It claims no promises of its own."""
+    return replace(solution.unsolved(exercise), keeps=(), breaks="")
 
 
 def problems_of(exercise: Exercise) -> list[str]:

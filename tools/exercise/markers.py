@@ -1,42 +1,49 @@
 """Turns a solution's source into what a reader gets. README.md describes the markers."""
 
 import re
-from collections.abc import Sequence
+from collections import Counter
 
-BLOCK = re.compile(
-    r"^(?P<indent> *)(?P<comment>#|//) SOLUTION: (?P<exercise>\S+)\n"
-    r"(?P<solution>(?:.*\n)*?)"
-    r"(?P=indent)(?P=comment) STARTER:(?: nothing\n|\n(?P<starter>(?:(?P=indent)(?P=comment)\|.*\n)+))",
-    re.MULTILINE,
-)
-PART_OF_BLOCK = re.compile(r"^ *(?:#|//)(?: SOLUTION\b| STARTER\b|\|).*", re.MULTILINE)
+COMMENT = r"^ *(?:#|//) "
 STEP = re.compile(r"( *)(#|//) (Step|Since step) (\d+): ")
-ANCHOR = r" *(?://|#) ANCHOR(?:_END)?: .*\n"
 # tidy: allow unfinished because it marks what the reader has to write
 PLACEHOLDER = "TODO step"
 
 
-def for_reader(source: str, unsolved: Sequence[str] = (), step: int | None = None) -> str:
-    """The code without markers: the starter of the `unsolved` exercises, and the solution of all others, up to `step`.
-    Raises ValueError if a block is malformed."""
-    text = with_starters(source, unsolved)
-    if stray := PART_OF_BLOCK.search(text):
-        raise ValueError(f"this line is not part of a complete block: {stray[0].strip()}")
-    text = re.sub(rf"(?m)^(?:\n{ANCHOR}(?=\n)|{ANCHOR})", "", text)
+def for_reader(source: str, step: int | None = None) -> str:
+    """The code without markers, solved up to `step`."""
+    text = re.sub(rf"(?m){COMMENT}ANCHOR(?:_END)?: .*\n", "", source)
     if step is not None:
         text = up_to(step, text)
-    return re.sub(r"(?m)^( *(?:#|//) )Since step \d+: (.)", lambda match: match[1] + match[2].upper(), text)
+    return re.sub(rf"(?m)({COMMENT})Since step \d+: (.)", lambda match: match[1] + match[2].upper(), text)
 
 
-def with_starters(source: str, unsolved: Sequence[str]) -> str:
-    def chosen(block: re.Match[str]) -> str:
-        if block["exercise"] not in unsolved:
-            return block["solution"]
-        lines = [line.partition("|")[2].removeprefix(" ") for line in (block["starter"] or "").splitlines()]
-        starter = "".join(f"{block['indent']}{line}\n" if line else "\n" for line in lines)
-        return with_starters(starter, unsolved)  # it may be the solution of an earlier exercise
+def exercises_in(source: str) -> dict[str, str]:
+    """The exercises that have regions in it, each with the name of one such region."""
+    names = re.findall(r"ANCHOR(?:_END)?: (exercise-.*)", source)
+    return {name.removeprefix("exercise-").rpartition("-")[0]: name for name in names}
 
-    return BLOCK.sub(chosen, source)
+
+def with_starter(solution: str, starter: str, exercise: str) -> str:
+    """Replaces each of the exercise's regions with the starter's region of the same name.
+    Raises ValueError unless both texts have the same regions."""
+    name = rf"exercise-{re.escape(exercise)}-\w+"
+    region = re.compile(rf"(?m){COMMENT}ANCHOR: ({name})\n((?:.*\n)*?){COMMENT}ANCHOR_END: \1$\n?")
+
+    def regions_in(text: str, where: str) -> dict[str, str]:
+        found = dict(region.findall(text))
+        for marked, count in Counter(re.findall(rf"(?m)ANCHOR(?:_END)?: ({name})$", text)).items():
+            if count != 2 or marked not in found:
+                raise ValueError(f"in the {where}, {marked} must begin once and end once, outside other regions")
+        return found
+
+    solved, unsolved = regions_in(solution, "solution"), regions_in(starter, "starter")
+    if missing := solved.keys() - unsolved.keys():
+        raise ValueError(f"the starter lacks the region {min(missing)}")
+    if unused := unsolved.keys() - solved.keys():
+        raise ValueError(f"the starter's region {min(unused)} is unused, because the solution has none of that name")
+    if stray := region.sub("", starter).strip():
+        raise ValueError(f"this line of the starter is in no region of {exercise}: {stray.splitlines()[0]}")
+    return region.sub(lambda match: unsolved[match[1]], solution)
 
 
 def up_to(step: int, solution: str) -> str:

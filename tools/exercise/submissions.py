@@ -9,8 +9,8 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path, PurePath
 
-from exercises import Exercise, folder_of
-from stages import CPP, ROOT
+from exercises import Exercise
+from stages import CPP, ROOT, folder_of
 
 RESULTS_MARK = ".lab-grades"  # in a folder that `grade` wrote
 EXPORT_FORMAT = "distributed-systems-course/1"  # see theme/work.js

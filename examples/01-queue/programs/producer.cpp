@@ -1,3 +1,4 @@
+// ANCHOR: all
 // The producer: enqueues tasks at a fixed rate.
 #include <chrono>
 #include <expected>
@@ -220,3 +221,4 @@ int main(int argc, char** argv) {
   const int status = net::exit_code((*host)->run());
   return status == 0 && producer.has_failed() ? 1 : status;
 }
+// ANCHOR_END: all

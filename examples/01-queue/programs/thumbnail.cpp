@@ -51,9 +51,9 @@ std::optional<std::string> file_in(const std::vector<JsonMember>& members, std::
 core::Bytes encode(const Thumbnail& thumbnail) {
   std::string text = "{\"photo\":\"" + thumbnail.photo + "\"";
   text += ",\"width\":" + std::to_string(thumbnail.width);
-  // SOLUTION: thumbnail
+  // ANCHOR: exercise-thumbnail-encode
   if (thumbnail.height) text += ",\"height\":" + std::to_string(*thumbnail.height);
-  // STARTER: nothing
+  // ANCHOR_END: exercise-thumbnail-encode
   return core::Bytes(text + "}");
 }
 
@@ -64,12 +64,11 @@ std::optional<Thumbnail> decode(const core::Bytes& payload) {
   const auto photo = file_in(*members, "photo");
   const auto width = pixels_in(*members, "width");
   if (!photo || !width) return {};
-  // SOLUTION: thumbnail
+  // ANCHOR: exercise-thumbnail-decode
   const auto height = pixels_in(*members, "height");
   if (member(*members, "height") && !height) return {};
   return Thumbnail{*photo, *width, height};
-  // STARTER:
-  //| return Thumbnail{*photo, *width};
+  // ANCHOR_END: exercise-thumbnail-decode
 }
 
 }  // namespace queue

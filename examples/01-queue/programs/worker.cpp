@@ -1,3 +1,4 @@
+// ANCHOR: all
 // The worker: leases tasks, makes a thumbnail of each photo, and acks. The work is simulated: it
 // waits, and fails at a configurable rate.
 #include <chrono>
@@ -200,3 +201,4 @@ int main(int argc, char** argv) {
   const int status = net::exit_code((*host)->run());
   return worker.has_failed() ? 1 : status;
 }
+// ANCHOR_END: all

@@ -37,16 +37,13 @@ void Store::on_has(core::NodeId from, const Has& has, Ready& ready) {
     operation.newest.value = has.value;
   }
   if (is_done(operation)) return end(has.number, result_of(operation), ready);
-  // SOLUTION: old-answer
+  // ANCHOR: exercise-old-answer-on_has
   if (operation.seen.size() >= operation.nodes_needed)
     repair_those_behind(has.number, operation, ready);
-  // STARTER:
-  //| if (operation.seen.size() < operation.nodes_needed) return;
-  //| Operation copy = operation;  // this node may answer itself at once, and end the operation
-  //| repair_those_behind(has.number, copy, ready);
+  // ANCHOR_END: exercise-old-answer-on_has
 }
 
-// SOLUTION: old-answer
+// ANCHOR: exercise-old-answer-is_done
 bool Store::is_done(const Operation& operation) const {
   const Version newest = operation.newest.version;
   const auto own = operation.seen.find(config_.self);
@@ -56,15 +53,7 @@ bool Store::is_done(const Operation& operation) const {
   return static_cast<std::uint64_t>(nodes) >= operation.nodes_needed &&
          newest >= operation.at_least;
 }
-// STARTER:
-//| /// May the read return operation.newest? Once it has, no later quorum read, and no later read
-//| /// at this node, may return an older version. The result must also not be older than
-//| /// operation.at_least.
-//| bool Store::is_done(const Operation& operation) const {
-//|   return operation.seen.contains(config_.self) &&
-//|          operation.seen.size() >= operation.nodes_needed &&
-//|          operation.newest.version >= operation.at_least;
-//| }
+// ANCHOR_END: exercise-old-answer-is_done
 
 Result Store::result_of(const Operation& operation) {
   const Entry& newest = operation.newest;
@@ -73,7 +62,7 @@ Result Store::result_of(const Operation& operation) {
   return Missing{newest.version};
 }
 
-// SOLUTION: old-answer
+// ANCHOR: exercise-old-answer-repair_those_behind
 /// A value that is on too few replicas could be lost, or missed by the next read. So it is written
 /// back to enough of them before the read returns it.
 void Store::repair_those_behind(Number number, Operation& operation, Ready& ready) {
@@ -85,10 +74,6 @@ void Store::repair_those_behind(Number number, Operation& operation, Ready& read
   const Repair repair{number, operation.newest};
   for (const core::NodeId node : behind) tell(node, repair, ready);
 }
-// STARTER:
-//| /// Enough nodes have replied, but the read is not done. It must still be able to finish,
-//| /// without waiting for another write. A node replies to a Repair as it does to a read, once the
-//| /// entry is durable.
-//| void Store::repair_those_behind(Number number, Operation& operation, Ready& ready) {}
+// ANCHOR_END: exercise-old-answer-repair_those_behind
 
 }  // namespace store

@@ -26,17 +26,14 @@ inline std::size_t by_hash(const std::string& key, std::size_t nodes) {
 }
 // ANCHOR_END: hash
 
-// ANCHOR: range
 /// Node n has the keys from firsts[n] up to the next node's first. They are in order, and the first
 /// is "", so that every key has a node.
 inline std::size_t by_range(const std::string& key, const std::vector<std::string>& firsts) {
   const auto next = std::ranges::upper_bound(firsts, key);
   return static_cast<std::size_t>(next - firsts.begin()) - 1;
 }
-// ANCHOR_END: range
 
-// SOLUTION: fourth-node
-// ANCHOR: rendezvous
+// ANCHOR: exercise-fourth-node-by_rendezvous
 /// Every node bids for the key, and the highest bid gets it (Thaler and Ravishankar, "Using
 /// name-based mappings to increase hit rates", 1998). A new node takes only what it outbids.
 inline std::size_t by_rendezvous(const std::string& key, const std::vector<std::string>& nodes) {
@@ -44,11 +41,6 @@ inline std::size_t by_rendezvous(const std::string& key, const std::vector<std::
   const auto winner = std::ranges::max_element(nodes, {}, bid);
   return static_cast<std::size_t>(winner - nodes.begin());
 }
-// ANCHOR_END: rendezvous
-// STARTER:
-//| /// Which of these nodes, 0, 1, ..., has the key.
-//|inline std::size_t by_rendezvous(const std::string& key, const std::vector<std::string>& nodes) {
-//|   return by_hash(key, nodes.size());
-//| }
+// ANCHOR_END: exercise-fourth-node-by_rendezvous
 
 }  // namespace store

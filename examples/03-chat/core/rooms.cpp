@@ -111,6 +111,7 @@ std::optional<Result> Rooms::answer_to(const Say& say, Number seen) const {
   return std::nullopt;
 }
 
+// ANCHOR: save
 void Rooms::save(core::NodeId server, const Forward& forward, const Say& say, Ready& ready) {
   Room& room = rooms_[say.room];
   const auto at = std::chrono::duration_cast<std::chrono::seconds>(now_.wall.time_since_epoch());
@@ -121,6 +122,7 @@ void Rooms::save(core::NodeId server, const Forward& forward, const Say& say, Re
   journal_.write({message}, ready);
   journal_.hold({message, server, forward.question});
 }
+// ANCHOR_END: save
 
 /// What is on the disk now is in the rooms, and goes to all who follow them.
 void Rooms::on_persisted(const core::Persisted& persisted, Ready& ready) {
@@ -137,6 +139,7 @@ void Rooms::on_persisted(const core::Persisted& persisted, Ready& ready) {
     const Answer answer{saved->question, Said{message.room, message.id, message.number}};
     ready.messages.push_back({saved->server, core::Lane::control, answer});
   }
+  // ANCHOR: fan-out
   for (auto& [id, server] : servers_) {
     std::uint64_t budget = config_.news_bytes;
     for (const std::string& room : changed) {
@@ -144,6 +147,7 @@ void Rooms::on_persisted(const core::Persisted& persisted, Ready& ready) {
       if (followed != server.rooms.end()) send_news(id, room, followed->second, budget, ready);
     }
   }
+  // ANCHOR_END: fan-out
   finish_resets(ready);
   if (is_snapshot_due()) begin_snapshot(ready);
 }

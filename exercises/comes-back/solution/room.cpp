@@ -1,13 +1,12 @@
 #include "room.hpp"
-// SOLUTION: comes-back
+// ANCHOR: exercise-comes-back-imports
 
 #include <set>
-// STARTER: nothing
+// ANCHOR_END: exercise-comes-back-imports
 
 namespace club {
 
-// SOLUTION: comes-back
-// ANCHOR: room
+// ANCHOR: exercise-comes-back-join
 void Room::join(Connection connection, const std::string& name) { people_[connection] = name; }
 
 void Room::closed(Connection connection, const std::string&) { people_.erase(connection); }
@@ -23,22 +22,6 @@ std::vector<std::string> Room::people() const {
   for (const auto& [connection, name] : people_) names.insert(name);
   return {names.begin(), names.end()};
 }
-// ANCHOR_END: room
-// STARTER:
-//| void Room::join(Connection connection, const std::string& name) { people_[name] = connection; }
-//|
-//| void Room::closed(Connection, const std::string& name) { people_.erase(name); }
-//|
-//| std::vector<Connection> Room::listeners() const {
-//|   std::vector<Connection> all;
-//|   for (const auto& [name, connection] : people_) all.push_back(connection);
-//|   return all;
-//| }
-//|
-//| std::vector<std::string> Room::people() const {
-//|   std::vector<std::string> names;
-//|   for (const auto& [name, connection] : people_) names.push_back(name);
-//|   return names;
-//| }
+// ANCHOR_END: exercise-comes-back-join
 
 }  // namespace club

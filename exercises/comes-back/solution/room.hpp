@@ -23,10 +23,9 @@ class Room {
   std::vector<std::string> people() const;
 
  private:
-  // SOLUTION: comes-back
+  // ANCHOR: exercise-comes-back-Room
   std::map<Connection, std::string> people_;
-  // STARTER:
-  //| std::map<std::string, Connection> people_;
+  // ANCHOR_END: exercise-comes-back-Room
 };
 
 }  // namespace club

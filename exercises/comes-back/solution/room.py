@@ -1,8 +1,9 @@
 """Who is in a chat room. Each connection gets a new number, even when the same person reconnects."""
 
 
+# ANCHOR: Room
 class Room:
-    # SOLUTION: comes-back
+    # ANCHOR: exercise-comes-back-init
     def __init__(self) -> None:
         self.members: dict[int, str] = {}
 
@@ -20,21 +21,5 @@ class Room:
     def people(self) -> list[str]:
         """The user list, in alphabetical order."""
         return sorted(set(self.members.values()))
-    # STARTER:
-    #| def __init__(self) -> None:
-    #|     self.members: dict[str, int] = {}
-    #|
-    #| def join(self, connection: int, name: str) -> None:
-    #|     self.members[name] = connection
-    #|
-    #| def closed(self, connection: int, name: str) -> None:
-    #|     """The server may notice this long after the connection was lost."""
-    #|     self.members.pop(name, None)
-    #|
-    #| def listeners(self) -> list[int]:
-    #|     """The connections that receive each message."""
-    #|     return list(self.members.values())
-    #|
-    #| def people(self) -> list[str]:
-    #|     """The user list, in alphabetical order."""
-    #|     return sorted(self.members)
+    # ANCHOR_END: exercise-comes-back-init
+# ANCHOR_END: Room

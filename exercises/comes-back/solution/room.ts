@@ -1,7 +1,8 @@
 // Who is in a chat room. Each connection gets a new number, even when the same person reconnects.
 
+// ANCHOR: Room
 export class Room {
-  // SOLUTION: comes-back
+  // ANCHOR: exercise-comes-back-Room
   private members = new Map<number, string>();
 
   join(connection: number, name: string): void {
@@ -12,31 +13,20 @@ export class Room {
   closed(connection: number, _name: string): void {
     this.members.delete(connection);
   }
-  // STARTER:
-  //| private members = new Map<string, number>();
-  //|
-  //| join(connection: number, name: string): void {
-  //|   this.members.set(name, connection);
-  //| }
-  //|
-  //| // The server may notice this long after the connection was lost.
-  //| closed(connection: number, name: string): void {
-  //|   this.members.delete(name);
-  //| }
+  // ANCHOR_END: exercise-comes-back-Room
 
   // The connections that receive each message.
   listeners(): number[] {
-    // SOLUTION: comes-back
+    // ANCHOR: exercise-comes-back-listeners
     return [...this.members.keys()];
-    // STARTER:
-    //| return [...this.members.values()];
+    // ANCHOR_END: exercise-comes-back-listeners
   }
 
   // The user list, in alphabetical order.
   people(): string[] {
-    // SOLUTION: comes-back
+    // ANCHOR: exercise-comes-back-people
     return [...new Set(this.members.values())].sort();
-    // STARTER:
-    //| return [...this.members.keys()].sort();
+    // ANCHOR_END: exercise-comes-back-people
   }
 }
+// ANCHOR_END: Room

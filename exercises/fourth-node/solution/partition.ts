@@ -11,15 +11,18 @@ export function hashOf(text: string): number {
   return hash >>> 0;
 }
 
+// ANCHOR: byHash
 export function byHash(key: string, nodes: number): number {
   return hashOf(key) % nodes;
 }
+// ANCHOR_END: byHash
 
+// ANCHOR: byRendezvous
 // The index of the node that stores the key.
 export function byRendezvous(key: string, nodes: string[]): number {
-  // SOLUTION: fourth-node
+  // ANCHOR: exercise-fourth-node-byRendezvous
   const bids = nodes.map((node) => hashOf(`${node}/${key}`));
   return bids.indexOf(Math.max(...bids));
-  // STARTER:
-  //| return byHash(key, nodes.length);
+  // ANCHOR_END: exercise-fourth-node-byRendezvous
 }
+// ANCHOR_END: byRendezvous

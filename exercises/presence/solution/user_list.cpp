@@ -2,8 +2,7 @@
 
 namespace club {
 
-// SOLUTION: presence
-// ANCHOR: list
+// ANCHOR: exercise-presence-on_heartbeat
 void UserList::on_heartbeat(const std::string& server, const Names& people, int now_ms) {
   latest_[server] = {people, now_ms};
 }
@@ -16,14 +15,6 @@ Names UserList::online(int now_ms) const {
   }
   return {names.begin(), names.end()};
 }
-// ANCHOR_END: list
-// STARTER:
-//| void UserList::on_heartbeat(const std::string& server, const Names& people, int now_ms) {
-//|   names_.insert(people.begin(), people.end());
-//| }
-//|
-//| Names UserList::online(int now_ms) const {
-//|   return {names_.begin(), names_.end()};
-//| }
+// ANCHOR_END: exercise-presence-on_heartbeat
 
 }  // namespace club

@@ -21,15 +21,14 @@ class UserList {
   Names online(int now_ms) const;
 
  private:
-  // SOLUTION: presence
+  // ANCHOR: exercise-presence-Heartbeat
   struct Heartbeat {
     Names people;
     int at_ms = 0;
   };
 
   std::map<std::string, Heartbeat> latest_;  // by server
-  // STARTER:
-  //| std::set<std::string> names_;
+  // ANCHOR_END: exercise-presence-Heartbeat
 };
 
 }  // namespace club

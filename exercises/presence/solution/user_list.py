@@ -3,8 +3,9 @@
 TIMEOUT_MS = 5000
 
 
+# ANCHOR: UserList
 class UserList:
-    # SOLUTION: presence
+    # ANCHOR: exercise-presence-init
     def __init__(self) -> None:
         self.latest: dict[str, tuple[list[str], int]] = {}  # by server
 
@@ -19,14 +20,5 @@ class UserList:
             if now_ms - at_ms < TIMEOUT_MS:
                 names.update(people)
         return sorted(names)
-    # STARTER:
-    #| def __init__(self) -> None:
-    #|     self.names: set[str] = set()
-    #|
-    #| def on_heartbeat(self, server: str, people: list[str], now_ms: int) -> None:
-    #|     """`people` is everybody whom this server has in the room now."""
-    #|     self.names.update(people)
-    #|
-    #| def online(self, now_ms: int) -> list[str]:
-    #|     """In alphabetical order, without duplicates."""
-    #|     return sorted(self.names)
+    # ANCHOR_END: exercise-presence-init
+# ANCHOR_END: UserList

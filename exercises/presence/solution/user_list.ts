@@ -2,26 +2,25 @@
 
 export const TIMEOUT_MS = 5000;
 
+// ANCHOR: UserList
 export class UserList {
-  // SOLUTION: presence
+  // ANCHOR: exercise-presence-UserList
   private latest = new Map<string, { people: string[]; atMs: number }>(); // by server
-  // STARTER:
-  //| private names = new Set<string>();
+  // ANCHOR_END: exercise-presence-UserList
 
   // `people` is everybody whom this server has in the room now.
   onHeartbeat(server: string, people: string[], nowMs: number): void {
-    // SOLUTION: presence
+    // ANCHOR: exercise-presence-onHeartbeat
     this.latest.set(server, { people, atMs: nowMs });
-    // STARTER:
-    //| for (const name of people) this.names.add(name);
+    // ANCHOR_END: exercise-presence-onHeartbeat
   }
 
   // In alphabetical order, without duplicates.
   online(nowMs: number): string[] {
-    // SOLUTION: presence
+    // ANCHOR: exercise-presence-online
     const live = [...this.latest.values()].filter(({ atMs }) => nowMs - atMs < TIMEOUT_MS);
     return [...new Set(live.flatMap(({ people }) => people))].sort();
-    // STARTER:
-    //| return [...this.names].sort();
+    // ANCHOR_END: exercise-presence-online
   }
 }
+// ANCHOR_END: UserList

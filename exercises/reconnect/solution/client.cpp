@@ -4,7 +4,7 @@
 
 namespace club {
 
-// SOLUTION: reconnect
+// ANCHOR: exercise-reconnect-on_open
 void Client::on_open() { socket_.send_join(last_); }
 
 void Client::on_joined() {
@@ -36,19 +36,6 @@ void Client::on_close() {
   socket_.reconnect_in(socket_.random(backoff_ms_ / 2, backoff_ms_));
   backoff_ms_ = std::min(2 * backoff_ms_, 5000);
 }
-// STARTER:
-//| void Client::on_open() { socket_.send_join(0); }
-//|
-//| void Client::on_joined() {}
-//|
-//| void Client::on_message(int number) {}
-//|
-//| void Client::post(const std::string& id, const std::string& text) {
-//|   socket_.send_say(id, text);
-//| }
-//|
-//| void Client::on_said(const std::string& id) {}
-//|
-//| void Client::on_close() {}
+// ANCHOR_END: exercise-reconnect-on_open
 
 }  // namespace club

@@ -26,13 +26,13 @@ class Client {
 
  private:
   WebSocket& socket_;
-  // SOLUTION: reconnect
+  // ANCHOR: exercise-reconnect-Client
   int last_ = 0;
   int backoff_ms_ = 300;
   std::deque<std::pair<std::string, std::string>> pending_;  // ID and text, oldest first
 
   void send_oldest();
-  // STARTER: nothing
+  // ANCHOR_END: exercise-reconnect-Client
 };
 
 }  // namespace club

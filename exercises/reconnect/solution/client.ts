@@ -1,71 +1,71 @@
 // Bob's side of the chat. The socket makes its first connection by itself.
 import type { WebSocket } from "./web_socket.ts";
 
+// ANCHOR: Client
 export class Client {
   socket: WebSocket;
-  // SOLUTION: reconnect
+  // ANCHOR: exercise-reconnect-Client
   last = 0;
   backoffMs = 300;
   pending: { id: string; text: string }[] = []; // oldest first
-  // STARTER: nothing
+  // ANCHOR_END: exercise-reconnect-Client
 
   constructor(socket: WebSocket) {
     this.socket = socket;
   }
 
   onOpen(): void {
-    // SOLUTION: reconnect
+    // ANCHOR: exercise-reconnect-onOpen
     this.socket.sendJoin(this.last);
-    // STARTER:
-    //| this.socket.sendJoin(0);
+    // ANCHOR_END: exercise-reconnect-onOpen
   }
 
   onJoined(): void {
     // The server has accepted the join.
-    // SOLUTION: reconnect
+    // ANCHOR: exercise-reconnect-onJoined
     this.backoffMs = 300;
     this.sendOldest();
-    // STARTER: nothing
+    // ANCHOR_END: exercise-reconnect-onJoined
   }
 
   onMessage(number: number): void {
     // The server has delivered the room's next message.
-    // SOLUTION: reconnect
+    // ANCHOR: exercise-reconnect-onMessage
     this.last = number;
-    // STARTER: nothing
+    // ANCHOR_END: exercise-reconnect-onMessage
   }
 
   post(id: string, text: string): void {
     // Bob has typed a message, whether or not there is a connection. Its ID is unique.
-    // SOLUTION: reconnect
+    // ANCHOR: exercise-reconnect-post
     this.pending.push({ id, text });
     if (this.pending.length === 1) this.sendOldest();
-    // STARTER:
-    //| this.socket.sendSay(id, text);
+    // ANCHOR_END: exercise-reconnect-post
   }
 
   onSaid(id: string): void {
     // The server has acknowledged this message.
-    // SOLUTION: reconnect
+    // ANCHOR: exercise-reconnect-onSaid
     if (this.pending[0]?.id !== id) return; // a repeated acknowledgment
     this.pending.shift();
     this.sendOldest();
-    // STARTER: nothing
+    // ANCHOR_END: exercise-reconnect-onSaid
   }
-  // SOLUTION: reconnect
+  // ANCHOR: exercise-reconnect-sendOldest
 
   /** One at a time, so that no message overtakes an older one. */
   sendOldest(): void {
     const [oldest] = this.pending;
     if (oldest) this.socket.sendSay(oldest.id, oldest.text);
   }
-  // STARTER: nothing
+  // ANCHOR_END: exercise-reconnect-sendOldest
 
   onClose(): void {
     // The connection was lost, or an attempt to connect failed.
-    // SOLUTION: reconnect
+    // ANCHOR: exercise-reconnect-onClose
     this.socket.reconnectIn(this.socket.random(this.backoffMs / 2, this.backoffMs));
     this.backoffMs = Math.min(2 * this.backoffMs, 5000);
-    // STARTER: nothing
+    // ANCHOR_END: exercise-reconnect-onClose
   }
 }
+// ANCHOR_END: Client

@@ -11,21 +11,13 @@
 
 namespace club {
 
-// SOLUTION: six-cases
-// ANCHOR: levels
+// ANCHOR: exercise-six-cases-likes
 constexpr How likes = How::one;           // 1. reads how many people like a photo
 constexpr How fees = How::quorum;         // 2. reads who has paid the fee
 constexpr How own_album = How::own;       // 3. reads the album that Ann has just renamed
 constexpr How saved = How::quorum;        // 4. writes a photo, and says "saved"
 constexpr How gone = How::all;            // 5. deletes a photo, and says "nobody sees it any more"
 constexpr How last_seat = How::not_here;  // 6. reads "1 left", and writes "0 left"
-// ANCHOR_END: levels
-// STARTER:
-//| constexpr How likes = How::one;      // 1. reads how many people like a photo
-//| constexpr How fees = How::one;       // 2. reads who has paid the fee
-//| constexpr How own_album = How::one;  // 3. reads the album that Ann has just renamed
-//| constexpr How saved = How::one;      // 4. writes a photo, and says "saved"
-//| constexpr How gone = How::one;       // 5. deletes a photo, and says "nobody sees it any more"
-//| constexpr How last_seat = How::one;  // 6. reads "1 left", and writes "0 left"
+// ANCHOR_END: exercise-six-cases-likes
 
 }  // namespace club

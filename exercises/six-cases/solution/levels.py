@@ -11,18 +11,15 @@ from typing import Literal
 
 How = Literal["one", "own", "quorum", "all", "not_here"]
 
+# ANCHOR: levels
 LEVELS: dict[str, How] = {
     "likes": "one",  # reads how many people like a photo
-    # SOLUTION: six-cases
+    # ANCHOR: exercise-six-cases-declarations
     "fees": "quorum",  # reads who has paid the fee
     "own_album": "own",  # reads the album that Ann has just renamed
     "saved": "quorum",  # writes a photo, and says "saved"
     "gone": "all",  # deletes a photo, and says that it is gone
     "last_seat": "not_here",  # reads "1 left", and writes "0 left"
-    # STARTER:
-    #| "fees": "one",  # reads who has paid the fee
-    #| "own_album": "one",  # reads the album that Ann has just renamed
-    #| "saved": "one",  # writes a photo, and says "saved"
-    #| "gone": "one",  # deletes a photo, and says that it is gone
-    #| "last_seat": "one",  # reads "1 left", and writes "0 left"
+    # ANCHOR_END: exercise-six-cases-declarations
 }
+# ANCHOR_END: levels

@@ -10,9 +10,9 @@ from dataclasses import dataclass
 class Thumbnail:
     photo: str
     width: int
-    # SOLUTION: thumbnail
+    # ANCHOR: exercise-thumbnail-Thumbnail
     height: int | None = None
-    # STARTER: nothing
+    # ANCHOR_END: exercise-thumbnail-Thumbnail
 
 
 def is_pixels(value: object) -> bool:
@@ -25,10 +25,10 @@ def is_file_name(value: object) -> bool:
 
 def encode(thumbnail: Thumbnail) -> bytes:
     fields = {"photo": thumbnail.photo, "width": thumbnail.width}
-    # SOLUTION: thumbnail
+    # ANCHOR: exercise-thumbnail-encode
     if thumbnail.height is not None:
         fields["height"] = thumbnail.height
-    # STARTER: nothing
+    # ANCHOR_END: exercise-thumbnail-encode
     return json.dumps(fields).encode()
 
 
@@ -40,9 +40,8 @@ def decode(payload: bytes) -> Thumbnail | None:
         return None
     if not isinstance(fields, dict) or not is_file_name(fields.get("photo")) or not is_pixels(fields.get("width")):
         return None
-    # SOLUTION: thumbnail
+    # ANCHOR: exercise-thumbnail-decode
     if "height" in fields and not is_pixels(fields["height"]):
         return None
     return Thumbnail(fields["photo"], fields["width"], fields.get("height"))
-    # STARTER:
-    #| return Thumbnail(fields["photo"], fields["width"])
+    # ANCHOR_END: exercise-thumbnail-decode

@@ -1,10 +1,9 @@
 // A task's payload, such as {"photo": "wren.jpg", "width": 320}. It stays in the queue while programs are
 // upgraded, so a worker must be able to decode what older producers wrote.
 
-// SOLUTION: thumbnail
+// ANCHOR: exercise-thumbnail-Thumbnail
 export type Thumbnail = { photo: string; width: number; height?: number };
-// STARTER:
-//| export type Thumbnail = { photo: string; width: number };
+// ANCHOR_END: exercise-thumbnail-Thumbnail
 
 function isPixels(value: unknown): value is number {
   return typeof value === "number" && Number.isInteger(value) && value >= 1 && value <= 10_000;
@@ -14,14 +13,11 @@ function isFileName(value: unknown): value is string {
   return typeof value === "string" && /^[\w-][\w.-]{0,99}$/.test(value);
 }
 
-// SOLUTION: thumbnail
+// ANCHOR: exercise-thumbnail-encode
 export function encode({ photo, width, height }: Thumbnail): string {
   return JSON.stringify({ photo, width, height });
 }
-// STARTER:
-//| export function encode({ photo, width }: Thumbnail): string {
-//|   return JSON.stringify({ photo, width });
-//| }
+// ANCHOR_END: exercise-thumbnail-encode
 
 // Undefined if the payload is invalid. Ignores unknown fields, which a newer producer may send.
 export function decode(payload: string): Thumbnail | undefined {
@@ -31,13 +27,10 @@ export function decode(payload: string): Thumbnail | undefined {
   } catch {
     return undefined;
   }
-  // SOLUTION: thumbnail
+  // ANCHOR: exercise-thumbnail-decode
   const { photo, width, height } = fields;
   if (!isFileName(photo) || !isPixels(width)) return undefined;
   if (height !== undefined && !isPixels(height)) return undefined;
   return { photo, width, height };
-  // STARTER:
-  //| const { photo, width } = fields;
-  //| if (!isFileName(photo) || !isPixels(width)) return undefined;
-  //| return { photo, width };
+  // ANCHOR_END: exercise-thumbnail-decode
 }

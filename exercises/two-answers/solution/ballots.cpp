@@ -2,8 +2,7 @@
 
 namespace club {
 
-// SOLUTION: two-answers
-// ANCHOR: settled
+// ANCHOR: exercise-two-answers-settled
 std::optional<std::string> settled(const Votes& votes, int nodes) {
   std::map<std::string, int> count;
   for (const auto& [node, value] : votes) {
@@ -11,11 +10,6 @@ std::optional<std::string> settled(const Votes& votes, int nodes) {
   }
   return {};
 }
-// ANCHOR_END: settled
-// STARTER:
-//| std::optional<std::string> settled(const Votes& votes, int nodes) {
-//|   if (votes.empty() || nodes == 0) return {};
-//|   return votes.begin()->second;  // any vote will do
-//| }
+// ANCHOR_END: exercise-two-answers-settled
 
 }  // namespace club

@@ -3,12 +3,13 @@
 from collections import Counter
 
 
+# ANCHOR: settled
 def settled(votes: dict[int, str], nodes: int) -> str | None:
     """The value that a cluster of `nodes` nodes has decided, if these votes show it."""
-    # SOLUTION: two-answers
+    # ANCHOR: exercise-two-answers-settled
     for value, count in Counter(votes.values()).items():
         if count > nodes // 2:
             return value
     return None
-    # STARTER:
-    #| return next(iter(votes.values()), None)  # any vote will do
+    # ANCHOR_END: exercise-two-answers-settled
+# ANCHOR_END: settled

@@ -1,8 +1,9 @@
 // The club's nodes vote on a setting, once. Each node counts the votes that reach it.
 
+// ANCHOR: settled
 // The value that a cluster of `nodes` nodes has decided, if these votes show it.
 export function settled(votes: Map<number, string>, nodes: number): string | undefined {
-  // SOLUTION: two-answers
+  // ANCHOR: exercise-two-answers-settled
   const counts = new Map<string, number>();
   for (const value of votes.values()) {
     const count = (counts.get(value) ?? 0) + 1;
@@ -10,6 +11,6 @@ export function settled(votes: Map<number, string>, nodes: number): string | und
     counts.set(value, count);
   }
   return undefined;
-  // STARTER:
-  //| return [...votes.values()][0]; // any vote will do
+  // ANCHOR_END: exercise-two-answers-settled
 }
+// ANCHOR_END: settled

@@ -16,9 +16,9 @@ struct Request {
 /// What the leader writes into the log. All nodes get it.
 struct Entry {
   Request request;
-  // SOLUTION: two-clocks
+  // ANCHOR: exercise-two-clocks-Entry
   Minute closed_until = 0;
-  // STARTER: nothing
+  // ANCHOR_END: exercise-two-clocks-Entry
 };
 
 /// What a node has after the entries so far.

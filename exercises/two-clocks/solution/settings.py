@@ -15,9 +15,9 @@ class Entry:
     """What the leader appends to the log."""
 
     request: Request
-    # SOLUTION: two-clocks
+    # ANCHOR: exercise-two-clocks-Entry
     closed_until: int
-    # STARTER: nothing
+    # ANCHOR_END: exercise-two-clocks-Entry
 
 
 @dataclass
@@ -26,23 +26,25 @@ class Settings:
     closed_until: int = 0
 
 
+# ANCHOR: to_entry
 def to_entry(request: Request, now: int) -> Entry:
     """Runs once, on the leader."""
-    # SOLUTION: two-clocks
+    # ANCHOR: exercise-two-clocks-to_entry
     return Entry(request, now + request.number)
-    # STARTER:
-    #| return Entry(request)
+    # ANCHOR_END: exercise-two-clocks-to_entry
+# ANCHOR_END: to_entry
 
 
+# ANCHOR: apply
 def apply(entry: Entry, now: int, settings: Settings) -> None:
     """Runs on every node. `now` is that node's clock."""
     match entry.request.kind:
         case "photo_mb":
             settings.photo_mb = entry.request.number
         case "close_uploads":
-            # SOLUTION: two-clocks
+            # ANCHOR: exercise-two-clocks-apply
             settings.closed_until = entry.closed_until
-            # STARTER:
-            #| settings.closed_until = now + entry.request.number
+            # ANCHOR_END: exercise-two-clocks-apply
         case "open_uploads":
             settings.closed_until = 0
+# ANCHOR_END: apply

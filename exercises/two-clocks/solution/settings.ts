@@ -6,33 +6,27 @@ export type Request = {
 };
 
 // What the leader appends to the log.
-// SOLUTION: two-clocks
+// ANCHOR: exercise-two-clocks-Entry
 export type Entry = { request: Request; closedUntil: number };
-// STARTER:
-//| export type Entry = { request: Request };
+// ANCHOR_END: exercise-two-clocks-Entry
 
 export type Settings = { photoMb: number; closedUntil: number };
 
+// ANCHOR: toEntry-to-apply
 // Runs once, on the leader.
 export function toEntry(request: Request, now: number): Entry {
-  // SOLUTION: two-clocks
+  // ANCHOR: exercise-two-clocks-toEntry
   return { request, closedUntil: now + request.number };
-  // STARTER:
-  //| return { request };
+  // ANCHOR_END: exercise-two-clocks-toEntry
 }
 
 // Runs on every node, with that node's clock.
-// SOLUTION: two-clocks
+// ANCHOR: exercise-two-clocks-apply
 export function apply(entry: Entry, _now: number, settings: Settings): void {
   const { kind, number } = entry.request;
   if (kind === "photo_mb") settings.photoMb = number;
   if (kind === "close_uploads") settings.closedUntil = entry.closedUntil;
   if (kind === "open_uploads") settings.closedUntil = 0;
 }
-// STARTER:
-//| export function apply(entry: Entry, now: number, settings: Settings): void {
-//|   const { kind, number } = entry.request;
-//|   if (kind === "photo_mb") settings.photoMb = number;
-//|   if (kind === "close_uploads") settings.closedUntil = now + number;
-//|   if (kind === "open_uploads") settings.closedUntil = 0;
-//| }
+// ANCHOR_END: exercise-two-clocks-apply
+// ANCHOR_END: toEntry-to-apply

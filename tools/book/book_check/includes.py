@@ -21,7 +21,6 @@ PSEUDO_CODE_LINES = 10
 _DIRECTIVE = re.compile(r"(\\?)\{\{\s*#(\w+)\s*([^}]*)\}\}")
 _HTML_CODE = re.compile(r"<pre\b", re.I)
 _ANCHOR = re.compile(r"ANCHOR:\s*([\w-]+)")
-_EXERCISE_MARKER = re.compile(r"\s*(#|//)( SOLUTION:| STARTER:|\|)")
 _ANCHOR_END = re.compile(r"ANCHOR_END:\s*([\w-]+)")
 
 
@@ -130,8 +129,6 @@ def _fence(root: Path, page: Page, fence: Fence):
     filled = [line for line in fence.body if line.strip()]
     typed = [line for line in filled if not _is_include(line)]
     if language in LISTING_LANGUAGES:
-        if any(_EXERCISE_MARKER.match(line) for line in shown(page, fence)):
-            yield "include", "this listing shows an exercise's markers: put the anchor inside the SOLUTION block"
         if typed or not filled:
             yield (
                 "typed-code",

@@ -146,11 +146,6 @@ class TypedCode(SampleBook):
         self.replace(PAGE, "code.hpp:shown", "code.hpp")
         self.assert_finds("typed-code", "names no anchor")
 
-    def test_a_listing_that_shows_an_exercises_markers(self):
-        self.write("examples/a.hpp", "// ANCHOR: a\n// SOLUTION: x\nint a();\n// STARTER: nothing\n// ANCHOR_END: a\n")
-        self.append(PAGE, "\n```cpp\n{{#include ../examples/a.hpp:a}}\n```\n")
-        self.assert_finds("include", "shows an exercise's markers")
-
     def test_a_listing_from_code_that_no_test_builds(self):
         self.write("notes/code.hpp", "// ANCHOR: a\nint a();\n// ANCHOR_END: a\n")
         self.append(PAGE, "\n```cpp\n{{#include ../notes/code.hpp:a}}\n```\n")

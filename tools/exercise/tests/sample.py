@@ -12,7 +12,8 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 from exercises import Exercise, read_exercises
 
 TEXT = "one\ntwo\nthree\nfour\nfive\nsix\nseven\n"
-MARKED = TEXT.replace("four\n", "// SOLUTION: more\nfour\n// STARTER:\n//| 4\n")
+STARTER = "// ANCHOR: exercise-more-count\n4\n// ANCHOR_END: exercise-more-count\n"
+MARKED = TEXT.replace("four\n", STARTER.replace("4", "four"))
 STAGES = """
 folder = "examples/toy/stages"
 

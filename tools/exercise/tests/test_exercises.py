@@ -2,7 +2,7 @@
 
 import re
 
-from sample import MARKED, TEXT, Sample
+from sample import MARKED, STARTER, TEXT, Sample
 
 import export
 import stages
@@ -22,6 +22,7 @@ class Exercises(Sample):
         with self.assertRaisesRegex(stages.Broken, "must have markers"):
             self.exercise()
         self.write("examples/toy/stages/2-second/toy.cpp", MARKED)
+        self.write("exercises/more/starter/toy.cpp.txt", STARTER)
         self.assertEqual(self.exercise().starter(), {"toy.hpp": TEXT, "toy.cpp": TEXT.replace("four", "4")})
         self.assertIn("def backoff_ms", read_exercises("python")["retry"].starter()["queue.py"])
 

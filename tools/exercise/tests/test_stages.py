@@ -1,12 +1,12 @@
-"""Stages are whole files; starters come from the markers in them."""
+"""Stages are whole files; a starter replaces regions of them."""
 
 import unittest
 
-from sample import MARKED, TEXT, Sample
+from sample import MARKED, STARTER, TEXT, Sample
 
 import diffs
-import markers
 import stages
+from exercises import read_exercise
 
 
 class Stages(Sample):
@@ -21,18 +21,6 @@ class Stages(Sample):
         self.write("examples/toy/core/toy.hpp", "shipped\n")
         self.write("examples/toy/core/toy.cpp", "")
         self.assertEqual(self.exercise().solution.files, {"toy.hpp": "shipped\n", "toy.cpp": ""})
-
-    def test_a_stage_may_be_where_an_exercise_begins(self):
-        self.write("examples/toy/stages/2-second/toy.hpp", MARKED)
-        self.assertEqual(self.exercise().solution.files["toy.hpp"], TEXT)
-        self.change("exercises/harness/toy/stages.toml", 'name = "2-second"', 'name = "2-second"\nbegins = ["more"]')
-        self.assertEqual(self.exercise().solution.files["toy.hpp"], TEXT.replace("four", "4"))
-
-    def test_a_file_with_an_incomplete_block_is_named(self):
-        for part in ("// SOLUTION: more\n", "// STARTER:\n", "//| 4\n"):
-            self.write("examples/toy/stages/2-second/toy.hpp", MARKED.replace(part, ""))
-            with self.subTest(part), self.assertRaisesRegex(stages.Broken, "2-second/toy.hpp: .* complete block"):
-                self.exercise()
 
     def test_a_stage_that_lacks_a_file_is_named(self):
         (self.root / "examples/toy/stages/2-second/toy.cpp").unlink()
@@ -53,24 +41,66 @@ class Stages(Sample):
                 self.setUp()
 
 
-class Markers(unittest.TestCase):
-    def test_a_starter_keeps_its_indentation_and_blank_lines(self):
-        source = "a\n  # SOLUTION: x\n  b\n  # STARTER:\n  #| if c:\n  #|     d | e\n  #|\n  #|f\ng\n"
-        self.assertEqual(markers.for_reader(source, ["x"]), "a\n  if c:\n      d | e\n\n  f\ng\n")
-        self.assertEqual(markers.for_reader(source, ["other"]), "a\n  b\ng\n")
+def region(name: str, text: str) -> str:
+    return f"  # ANCHOR: {name}\n{text}  # ANCHOR_END: {name}\n"
 
-    def test_a_starter_may_be_empty(self):
-        source = "a\n// SOLUTION: x\n// ANCHOR: b\nb\n// ANCHOR_END: b\n// STARTER: nothing\nc\n"
-        self.assertEqual((markers.for_reader(source, ["x"]), markers.for_reader(source)), ("a\nc\n", "a\nb\nc\n"))
+
+class Starters(Sample):
+    def stage(self, solution: str, starter: str | None, begins: str = '"more"') -> str:
+        """The header of the second stage, when it begins these exercises."""
+        self.setUp()
+        self.write("examples/toy/stages/2-second/toy.hpp", solution)
+        if starter is not None:
+            self.write("exercises/more/starter/toy.hpp.txt", starter)
+        self.write("exercises/more-yet/exercise.toml", "")
+        self.write("exercises/more-yet/starter/toy.hpp.txt", region("exercise-more-yet-a", MARKED))
+        self.change("exercises/harness/toy/stages.toml", 'name = "2-second"', f'name = "2-second"\nbegins = [{begins}]')
+        return read_exercise(self.exercises / "more", stages.CPP).solution.files["toy.hpp"]
+
+    def test_a_stage_may_be_where_an_exercise_begins(self):
+        self.assertEqual(self.stage(MARKED, STARTER, begins=""), TEXT)
+        self.assertEqual(self.stage(MARKED, STARTER), TEXT.replace("four", "4"))
+
+    def test_a_starter_keeps_its_indentation_and_blank_lines(self):
+        solution = "a\n\n" + region("exercise-more-b", "\n  b\n") + "g\n"
+        self.assertEqual(self.stage(solution, region("exercise-more-b", "  if c:\n      \\1\n\n")),
+                         "a\n\n  if c:\n      \\1\n\ng\n")
+        self.assertEqual(self.stage(solution, None, begins=""), "a\n\n\n  b\ng\n")
+
+    def test_regions_are_matched_by_name_and_may_be_empty(self):
+        solution = region("book", region("exercise-more-a", region("inner", "a\n")) + region("exercise-more-a_2", ""))
+        starter = region("exercise-more-a_2", "2\n") + "\n" + region("exercise-more-a", "")
+        self.assertEqual((self.stage(solution, starter), self.stage(solution, starter, begins="")), ("2\n", "a\n"))
 
     def test_a_starter_may_be_the_solution_of_an_earlier_exercise(self):
-        source = "# SOLUTION: late\n3\n# STARTER:\n#| # SOLUTION: early\n#| 2\n#| # STARTER:\n#| #| 1\n"
-        versions = [markers.for_reader(source, unsolved) for unsolved in (["late", "early"], ["late"], [])]
-        self.assertEqual(versions, ["1\n", "2\n", "3\n"])
+        solution = region("exercise-more-yet-a", "last\n")
+        versions = [self.stage(solution, STARTER, begins) for begins in ('"more-yet", "more"', '"more-yet"', "")]
+        self.assertEqual(versions, [TEXT.replace("four", "4"), TEXT, "last\n"])
 
-    def test_a_block_that_is_not_closed_does_not_swallow_the_next(self):
-        with self.assertRaisesRegex(ValueError, "SOLUTION: y"):
-            markers.for_reader("# SOLUTION: x\na\n# SOLUTION: y\nb\n# STARTER: nothing\n")
+    def test_a_faulty_region_is_reported_with_both_files(self):
+        begin, _, end = STARTER.splitlines(keepends=True)
+        other = region("exercise-more-other", "")
+        for solution, starter, message in [
+            (MARKED, None, "the starter lacks the region exercise-more-count"),
+            (MARKED + other, STARTER, "the starter lacks the region exercise-more-other"),
+            (MARKED, STARTER + other, "exercise-more-other is unused"),
+            (TEXT, STARTER, "exercise-more-count is unused"),
+            (MARKED * 2, STARTER, "in the solution, exercise-more-count must begin once"),
+            (MARKED, STARTER * 2, "in the starter, exercise-more-count must begin once"),
+            (MARKED.replace(end, ""), STARTER, "in the solution, exercise-more-count must begin once"),
+            (MARKED.replace(begin, ""), STARTER, "in the solution, exercise-more-count must begin once"),
+            (begin + other + end, STARTER + other, "exercise-more-other must .* outside other regions"),
+            (MARKED, STARTER + "lost\n", "in no region of more: lost"),
+        ]:
+            files = "2-second/toy.hpp and its starter .*/more/starter/toy.hpp.txt"
+            with self.subTest(message), self.assertRaisesRegex(stages.Broken, f"{files}: .*{message}"):
+                self.stage(solution, starter)
+
+    def test_an_unknown_exercise_is_named(self):
+        with self.assertRaisesRegex(stages.Broken, "exercise-mroe-count in .*/toy.hpp .* unknown exercise 'mroe'"):
+            self.stage(MARKED.replace("more", "mroe"), STARTER, begins="")
+        with self.assertRaisesRegex(stages.Broken, "the stage 2-second names the unknown exercise 'mroe'"):
+            self.stage(MARKED, STARTER, begins='"mroe"')
 
 
 class Difference(unittest.TestCase):

@@ -158,14 +158,11 @@ class Database : public lab::Node {
 
  private:
   AlbumId insert(const std::string& title) {
-    // SOLUTION: open-album
-    // ANCHOR: fix
+    // ANCHOR: exercise-open-album-insert
     AlbumId album = titles_.empty() ? 1 : titles_.rbegin()->first + 1;
     const int own_remainder = id == "n2" ? 1 : 0;  // n2 issues the odd IDs, and n3 the even ones
     if (album % 2 != own_remainder) ++album;
-    // ANCHOR_END: fix
-    // STARTER:
-    //| const AlbumId album = titles_.empty() ? 1 : titles_.rbegin()->first + 1;
+    // ANCHOR_END: exercise-open-album-insert
     titles_[album] = title;
     to_copy_[album] = title;
     save("titles", titles_);

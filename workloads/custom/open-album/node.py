@@ -128,15 +128,12 @@ class Database(Node):
         self.set_timer("copy", COPY_INTERVAL_MS)
 
     def insert(self, title: str) -> int:
-        # SOLUTION: open-album
-        # ANCHOR: fix
+        # ANCHOR: exercise-open-album-insert
         album = max(self.titles, default=0) + 1
         own_remainder = 1 if self.id == "n2" else 0  # n2 issues the odd IDs, and n3 the even ones
         if album % 2 != own_remainder:
             album += 1
-        # ANCHOR_END: fix
-        # STARTER:
-        #| album = max(self.titles, default=0) + 1
+        # ANCHOR_END: exercise-open-album-insert
         self.titles[album] = title
         self.to_copy[album] = title
         self.save("titles", self.titles)

@@ -114,14 +114,11 @@ class Database extends Node<never, Query | Result | Replication> {
   }
 
   insert(title: string): number {
-    // SOLUTION: open-album
-    // ANCHOR: fix
+    // ANCHOR: exercise-open-album-insert
     let album = Math.max(0, ...Object.keys(this.titles).map(Number)) + 1;
     const ownRemainder = this.id === "n2" ? 1 : 0; // n2 issues the odd IDs, and n3 the even ones
     if (album % 2 !== ownRemainder) album += 1;
-    // ANCHOR_END: fix
-    // STARTER:
-    //| const album = Math.max(0, ...Object.keys(this.titles).map(Number)) + 1;
+    // ANCHOR_END: exercise-open-album-insert
     this.titles[album] = title;
     this.toCopy[album] = title;
     this.save("titles", this.titles);

@@ -20,15 +20,14 @@ class WebServer : public lab::Node {
 
   /// The cache has sent a page.
   void on_message(const std::string& /*sender*/, const Value& message) {
-    // SOLUTION: wrong-page
+    // ANCHOR: exercise-wrong-page-on_message
     if (!buffers_.contains(message.connection)) return;  // it is closed
-    // STARTER: nothing
+    // ANCHOR_END: exercise-wrong-page-on_message
     buffers_[message.connection].push_back(message.text);
     read(message.connection);
   }
 
-  // SOLUTION: wrong-page
-  // ANCHOR: fix
+  // ANCHOR: exercise-wrong-page-on_timer
   /// The cache is taking too long.
   void on_timer(const std::string& name) override {
     const int connection = std::stoi(name);
@@ -40,14 +39,7 @@ class WebServer : public lab::Node {
     waiting_.erase(connection);
     buffers_.erase(connection);
   }
-  // ANCHOR_END: fix
-  // STARTER:
-  //| /// The cache is taking too long.
-  //| void on_timer(const std::string& name) override {
-  //|   const int connection = std::stoi(name);
-  //|   reply(waiting_[connection], lab::Error{lab::unavailable});
-  //|   release(connection);
-  //| }
+  // ANCHOR_END: exercise-wrong-page-on_timer
 
   lab::Json view() const override {
     return lab::Json::object({{"opened", opened_},

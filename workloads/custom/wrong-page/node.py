@@ -23,15 +23,14 @@ class WebServer(Node):
 
     def on_message(self, sender: str, message: Value) -> None:
         """The cache has sent a page."""
-        # SOLUTION: wrong-page
+        # ANCHOR: exercise-wrong-page-on_message
         if message.connection not in self.buffers:  # it is closed
             return
-        # STARTER: nothing
+        # ANCHOR_END: exercise-wrong-page-on_message
         self.buffers[message.connection].append(message.text)
         self.read(message.connection)
 
-    # SOLUTION: wrong-page
-    # ANCHOR: fix
+    # ANCHOR: exercise-wrong-page-on_timer
     def on_timer(self, name: str) -> None:
         """The cache is taking too long."""
         connection = int(name)
@@ -41,13 +40,7 @@ class WebServer(Node):
     def close(self, connection: int) -> None:
         del self.waiting[connection]
         del self.buffers[connection]
-    # ANCHOR_END: fix
-    # STARTER:
-    #| def on_timer(self, name: str) -> None:
-    #|     """The cache is taking too long."""
-    #|     connection = int(name)
-    #|     self.reply(self.waiting[connection], Error(UNAVAILABLE))
-    #|     self.release(connection)
+    # ANCHOR_END: exercise-wrong-page-on_timer
 
     def read(self, connection: int) -> None:
         if connection not in self.waiting or not self.buffers[connection]:

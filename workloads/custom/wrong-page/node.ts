@@ -21,15 +21,14 @@ class WebServer extends Node<Profile, Get | Value, Page> {
 
   /** The cache has sent a page. */
   onMessage(_sender: string, message: Value): void {
-    // SOLUTION: wrong-page
+    // ANCHOR: exercise-wrong-page-onMessage
     if (!(message.connection in this.buffers)) return; // it is closed
-    // STARTER: nothing
+    // ANCHOR_END: exercise-wrong-page-onMessage
     this.buffers[message.connection].push(message.text);
     this.read(message.connection);
   }
 
-  // SOLUTION: wrong-page
-  // ANCHOR: fix
+  // ANCHOR: exercise-wrong-page-onTimer
   /** The cache is taking too long. */
   onTimer(name: string): void {
     const connection = Number(name);
@@ -41,14 +40,7 @@ class WebServer extends Node<Profile, Get | Value, Page> {
     delete this.waiting[connection];
     delete this.buffers[connection];
   }
-  // ANCHOR_END: fix
-  // STARTER:
-  //| /** The cache is taking too long. */
-  //| onTimer(name: string): void {
-  //|   const connection = Number(name);
-  //|   this.reply(this.waiting[connection], { type: "error", code: UNAVAILABLE });
-  //|   this.release(connection);
-  //| }
+  // ANCHOR_END: exercise-wrong-page-onTimer
 
   read(connection: number): void {
     if (!(connection in this.waiting)) return;

@@ -1,3 +1,4 @@
+// ANCHOR: all
 #include "queue.hpp"
 
 #include <chrono>
@@ -20,10 +21,9 @@ Result Queue::answer_to(const core::Now& now, const Command& command) {
   return std::visit(core::Overloaded{
                         [&](const Enqueue& enqueue) { return on_enqueue(enqueue); },
                         [&](const Lease& lease) { return on_lease(now, lease); },
-                        // SOLUTION: hand-out
+                        // ANCHOR: exercise-hand-out-answer_to
                         [](const Ack&) { return Result(Done{}); },  // the task is already gone
-                        // STARTER:
-                        //| [](const Ack&) { return Result(Done{}); },
+                        // ANCHOR_END: exercise-hand-out-answer_to
                         [](const auto&) { return Result(Refused{Refusal::bad_request}); },
                     },
                     command);
@@ -39,23 +39,21 @@ Result Queue::on_enqueue(const Enqueue& command) {
   return enqueued;
 }
 
+// ANCHOR: on_lease
 Result Queue::on_lease(const core::Now& now, const Lease& command) {
   Leased leased;
   std::deque<Task>& tasks = queues_[command.queue];
   const core::UnixTime expires_at = now.wall + std::chrono::milliseconds(command.visibility_ms);
-  // SOLUTION: hand-out
+  // ANCHOR: exercise-hand-out-on_lease
   while (leased.tasks.size() < command.max && !tasks.empty()) {
     const Task& oldest = tasks.front();
     leased.tasks.push_back({oldest.id, {1, oldest.id.value}, 1, 1, expires_at, oldest.payload});
     tasks.pop_front();
   }
-  // STARTER:
-  //| if (!tasks.empty()) {
-  //|   const Task& oldest = tasks.front();
-  //|   leased.tasks.push_back({oldest.id, {1, oldest.id.value}, 1, 1, expires_at, oldest.payload});
-  //| }
+  // ANCHOR_END: exercise-hand-out-on_lease
   return leased;
 }
+// ANCHOR_END: on_lease
 
 std::uint64_t Queue::digest() const {
   core::Digest digest;
@@ -66,3 +64,4 @@ std::uint64_t Queue::digest() const {
 }
 
 }  // namespace queue
+// ANCHOR_END: all

@@ -1,8 +1,8 @@
-// SOLUTION: hand-out
+// ANCHOR: all
+// ANCHOR: exercise-hand-out-intro
 // The broker's core, stage 1: a queue in memory. A worker gets the oldest task, and the broker
 // forgets it.
-// STARTER:
-//|// The core of a broker that somebody wrote in a hurry. It keeps a list of photos for each queue.
+// ANCHOR_END: exercise-hand-out-intro
 #pragma once
 
 #include <cstdint>
@@ -46,3 +46,4 @@ class Queue {
 };
 
 }  // namespace queue
+// ANCHOR_END: all

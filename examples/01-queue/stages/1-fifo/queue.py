@@ -1,14 +1,11 @@
-# SOLUTION: hand-out
+# ANCHOR: all
+# ANCHOR: exercise-hand-out-intro
 """The broker's core, stage 1: a queue in memory. A worker gets the oldest task, and the broker
 forgets it.
 
 queue_support.py defines the commands and results, and calls one handler for each request.
 """
-# STARTER:
-#| """The core of a broker that someone wrote in a hurry. It keeps a list of photos for each queue.
-#|
-#| queue_support.py defines the commands and results, and calls one handler for each request.
-#| """
+# ANCHOR_END: exercise-hand-out-intro
 
 from collections import deque
 from dataclasses import dataclass
@@ -36,26 +33,25 @@ class Queue(Broker):
             ids.append(self.last_task)
         return Enqueued(ids)
 
+    # ANCHOR: on_lease
     def on_lease(self, command: Lease) -> Result:
         leased: list[LeasedTask] = []
         tasks = self.queues.get(command.queue, deque())
         expires_at = self.wall_clock() + command.visibility_ms
-        # SOLUTION: hand-out
+        # ANCHOR: exercise-hand-out-on_lease
         while tasks and len(leased) < command.max:
             oldest = tasks.popleft()
             leased.append(LeasedTask(oldest.id, oldest.payload, expires_at))
-        # STARTER:
-        #| if tasks:
-        #|     oldest = tasks[0]
-        #|     leased.append(LeasedTask(oldest.id, oldest.payload, expires_at))
+        # ANCHOR_END: exercise-hand-out-on_lease
         return Leased(leased)
+    # ANCHOR_END: on_lease
 
     def on_ack(self, command: Ack) -> Result:
-        # SOLUTION: hand-out
+        # ANCHOR: exercise-hand-out-on_ack
         return Done()  # the task is already gone
-        # STARTER:
-        #| return Done()
+        # ANCHOR_END: exercise-hand-out-on_ack
 
 
 if __name__ == "__main__":
     serve(Queue)
+# ANCHOR_END: all

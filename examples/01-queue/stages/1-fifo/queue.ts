@@ -1,8 +1,8 @@
-// SOLUTION: hand-out
+// ANCHOR: all
+// ANCHOR: exercise-hand-out-intro
 // The broker's core, stage 1: a queue in memory. A worker gets the oldest task, and the broker
 // forgets it.
-// STARTER:
-//| // The core of a broker that someone wrote in a hurry. It keeps a list of photos for each queue.
+// ANCHOR_END: exercise-hand-out-intro
 //
 // queue_support.ts defines the commands and results, and calls one handler for each request.
 import type { Ack, Enqueue, LeaseCommand, Result } from "./queue_support.ts";
@@ -25,22 +25,23 @@ class Queue extends Broker {
     return { type: "enqueued", tasks: ids };
   }
 
+  // ANCHOR: onLease
   onLease(command: LeaseCommand): Result {
-    // SOLUTION: hand-out
+    // ANCHOR: exercise-hand-out-onLease
     const oldest = (this.queues.get(command.queue) ?? []).splice(0, command.max);
-    // STARTER:
-    //| const oldest = (this.queues.get(command.queue) ?? []).slice(0, 1);
+    // ANCHOR_END: exercise-hand-out-onLease
     const expiresAt = this.wallClock() + command.visibilityMs;
     const leased = oldest.map(({ id, payload }) => ({ task: id, payload, expiresAt }));
     return { type: "leased", tasks: leased };
   }
+  // ANCHOR_END: onLease
 
   onAck(command: Ack): Result {
-    // SOLUTION: hand-out
+    // ANCHOR: exercise-hand-out-onAck
     return { type: "done" }; // the task is already gone
-    // STARTER:
-    //| return { type: "done" };
+    // ANCHOR_END: exercise-hand-out-onAck
   }
 }
 
 serve(Queue);
+// ANCHOR_END: all

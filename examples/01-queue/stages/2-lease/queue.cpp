@@ -36,6 +36,7 @@ Result Queue::on_enqueue(const Enqueue& command) {
   return enqueued;
 }
 
+// ANCHOR: on_lease-to-on_ack
 Result Queue::on_lease(const core::Now& now, const Lease& command) {
   Leased leased;
   const auto visibility = std::chrono::milliseconds(command.visibility_ms);
@@ -55,6 +56,7 @@ Result Queue::on_ack(const Ack& command) {
   const bool was_there = tasks_.erase(command.held.task) == 1;
   return was_there ? Result(Done{}) : Result(Refused{Refusal::no_such_task});
 }
+// ANCHOR_END: on_lease-to-on_ack
 
 std::uint64_t Queue::digest() const {
   core::Digest digest;

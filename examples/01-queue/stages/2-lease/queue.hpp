@@ -28,12 +28,14 @@ class Queue {
   core::Violation check_invariants(bool) const { return {}; }
 
  private:
+  // ANCHOR: Task
   struct Task {
     std::string queue;
     core::Bytes payload;
     core::Instant held_until;    // monotonic; no other worker gets the task until then
     std::uint32_t attempts = 0;  // number of deliveries so far
   };
+  // ANCHOR_END: Task
 
   Result answer_to(const core::Now& now, const Command& command);
   Result on_enqueue(const Enqueue& command);

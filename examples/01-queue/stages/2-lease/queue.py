@@ -30,6 +30,7 @@ class Queue(Broker):
             ids.append(self.last_task)
         return Enqueued(ids)
 
+    # ANCHOR: on_lease-to-on_ack
     def on_lease(self, command: Lease) -> Result:
         leased: list[LeasedTask] = []
         expires_at = self.wall_clock() + command.visibility_ms
@@ -48,6 +49,7 @@ class Queue(Broker):
         if self.tasks.pop(command.task, None) is None:
             return Refused("no_such_task")
         return Done()
+    # ANCHOR_END: on_lease-to-on_ack
 
 
 if __name__ == "__main__":

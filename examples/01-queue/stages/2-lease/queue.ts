@@ -25,6 +25,7 @@ class Queue extends Broker {
     return { type: "enqueued", tasks: ids };
   }
 
+  // ANCHOR: onLease-to-onAck
   onLease(command: LeaseCommand): Result {
     const leased: LeasedTask[] = [];
     const expiresAt = this.wallClock() + command.visibilityMs;
@@ -42,6 +43,7 @@ class Queue extends Broker {
     if (!this.tasks.delete(command.task)) return { type: "refused", reason: "no_such_task" };
     return { type: "done" };
   }
+  // ANCHOR_END: onLease-to-onAck
 }
 
 serve(Queue);

@@ -57,6 +57,7 @@ Result Queue::on_enqueue(const core::Now& now, const Enqueue& command) {
   return enqueued;
 }
 
+// ANCHOR: on_lease
 Result Queue::on_lease(const core::Now& now, const Lease& command) {
   Leased leased;
   const milliseconds visibility(command.visibility_ms);
@@ -66,19 +67,16 @@ Result Queue::on_lease(const core::Now& now, const Lease& command) {
     if (now.mono < task.until) continue;
     task.state = TaskState::processing;
     task.until = now.mono + visibility;
-    // SOLUTION: late-worker
+    // ANCHOR: exercise-late-worker-on_lease
     task.token = {incarnation_, next_lease_++};
     ++task.attempts;
     leased.tasks.push_back(
         {id, task.token, task.attempts, task.max_attempts, now.wall + visibility, task.payload});
-    // STARTER:
-    //| ++task.attempts;
-    //| const LeaseToken token{incarnation_, next_lease_++};
-    //| leased.tasks.push_back(
-    //|     {id, token, task.attempts, task.max_attempts, now.wall + visibility, task.payload});
+    // ANCHOR_END: exercise-late-worker-on_lease
   }
   return leased;
 }
+// ANCHOR_END: on_lease
 
 Result Queue::on_ack(const Ack& command) {
   if (!is_held(command.held)) return Refused{Refusal::stale_lease};
@@ -100,19 +98,14 @@ Result Queue::on_extend(const core::Now& now, const Extend& command) {
 
 // ---- Leases -------------------------------------------------------------------------------------
 
-// SOLUTION: late-worker
+// ANCHOR: exercise-late-worker-is_held
 /// An earlier holder of the task has a different token.
 bool Queue::is_held(const Holding& held) const {
   const auto found = tasks_.find(held.task);
   return found != tasks_.end() && found->second.state == TaskState::processing &&
          found->second.token == held.lease;
 }
-// STARTER:
-//| /// Somebody holds the task. Is it the one who asks?
-//| bool Queue::is_held(const Holding& held) const {
-//|   const auto found = tasks_.find(held.task);
-//|   return found != tasks_.end() && found->second.state == TaskState::processing;
-//| }
+// ANCHOR_END: exercise-late-worker-is_held
 
 void Queue::end_leases(const core::Now& now) {
   for (auto& [id, task] : tasks_) {
@@ -120,7 +113,7 @@ void Queue::end_leases(const core::Now& now) {
   }
 }
 
-// SOLUTION: retry
+// ANCHOR: exercise-retry-give_back
 /// After a failed attempt, retries the task after a backoff or makes it a dead letter.
 void Queue::give_back(const core::Now& now, Task& task) {
   if (task.attempts == task.max_attempts) {
@@ -130,13 +123,7 @@ void Queue::give_back(const core::Now& now, Task& task) {
   task.state = TaskState::pending;
   task.until = now.mono + milliseconds(backoff_ms(task.attempts));
 }
-// STARTER:
-//| /// An attempt has failed. A task must never be delivered more than max_attempts times, and must
-//| /// wait for a backoff between deliveries. When no attempt is left, it is a dead letter.
-//| void Queue::give_back(const core::Now& now, Task& task) {
-//|   task.state = TaskState::pending;
-//|   task.until = now.mono;
-//| }
+// ANCHOR_END: exercise-retry-give_back
 
 /// Doubles with each attempt, to spare what is broken. Half of it is random, so that tasks which
 /// failed together don't come back together.
@@ -192,9 +179,9 @@ std::uint64_t Queue::digest() const {
   core::Digest digest;
   for (const auto& [id, task] : tasks_) {
     digest.add(id).add(task.queue).add(task.payload).add(task.until);
-    // SOLUTION: late-worker
+    // ANCHOR: exercise-late-worker-digest
     digest.add(task.token.incarnation).add(task.token.number);
-    // STARTER: nothing
+    // ANCHOR_END: exercise-late-worker-digest
     digest.add(std::uint64_t{task.attempts}).add(static_cast<std::uint64_t>(task.state));
   }
   return digest.add(next_task_).add(next_lease_).value();

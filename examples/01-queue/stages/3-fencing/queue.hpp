@@ -1,13 +1,7 @@
-// SOLUTION: retry
+// ANCHOR: exercise-retry-intro
 // The broker's core, stage 3: a lease has a token, so a worker that lost its task cannot end it.
 // A task that fails is tried again, later each time, and in the end put aside as a dead letter.
-// STARTER:
-//| // SOLUTION: late-worker
-//| // The broker's core, nearly stage 3: a lease has a token, so a worker that lost its task cannot
-//| // end it. A task that fails is tried again at once, and for ever.
-//| // STARTER:
-//| //| // The broker's core after stage 2, and a few things more: workers can give tasks back, and
-//| //| // ask for more time. is_held() is asked before anything is done to a task.
+// ANCHOR_END: exercise-retry-intro
 #pragma once
 
 #include <cstdint>
@@ -44,11 +38,10 @@ class Queue {
     std::uint32_t max_attempts = 0;
     std::uint32_t attempts = 0;  // number of deliveries so far
     TaskState state = TaskState::pending;
-    // SOLUTION: late-worker
+    // ANCHOR: exercise-late-worker-Task
     LeaseToken token;     // of its last lease
     core::Instant until;  // pending: nobody gets it before; processing: the lease ends
-    // STARTER:
-    //| core::Instant until;  // pending: nobody gets it before; processing: the lease ends
+    // ANCHOR_END: exercise-late-worker-Task
   };
 
   Result answer_to(const core::Now& now, const Command& command);

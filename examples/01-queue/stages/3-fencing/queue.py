@@ -1,22 +1,10 @@
-# SOLUTION: retry
+# ANCHOR: exercise-retry-intro
 """The broker's core, stage 3: a lease has a token, so a worker that lost its task cannot end it.
 A task that fails is tried again, later each time, and in the end put aside as a dead letter.
 
 queue_support.py defines the commands and results, and calls one handler for each request.
 """
-# STARTER:
-#| # SOLUTION: late-worker
-#| """The broker's core, nearly stage 3: a lease has a token, so a worker that lost its task cannot end
-#| it. A task that fails is tried again at once, and for ever.
-#|
-#| queue_support.py defines the commands and results, and calls one handler for each request.
-#| """
-#| # STARTER:
-#| #| """The broker's core after stage 2, and a few things more: workers can give tasks back, and ask for
-#| #| more time. is_held() is asked before anything is done to a task.
-#| #|
-#| #| queue_support.py defines the commands and results, and calls one handler for each request.
-#| #| """
+# ANCHOR_END: exercise-retry-intro
 
 from dataclasses import dataclass
 
@@ -32,9 +20,9 @@ class Task:
     max_attempts: int
     attempts: int = 0  # number of deliveries so far
     state: str = "pending"  # then "processing"; in the end "failed": a dead letter
-    # SOLUTION: late-worker
+    # ANCHOR: exercise-late-worker-Task
     token: LeaseToken | None = None  # of its last lease
-    # STARTER: nothing
+    # ANCHOR_END: exercise-late-worker-Task
     until: float = 0  # pending: nobody gets it before; processing: the lease ends
 
 
@@ -58,6 +46,7 @@ class Queue(q.Broker):
             ids.append(self.last_task)
         return q.Enqueued(ids)
 
+    # ANCHOR: on_lease
     def on_lease(self, command: q.Lease) -> Result:
         leased: list[LeasedTask] = []
         now, expires_at = self.now(), self.wall_clock() + command.visibility_ms
@@ -70,15 +59,13 @@ class Queue(q.Broker):
             task.until = now + command.visibility_ms
             task.attempts += 1
             self.last_lease += 1
-            # SOLUTION: late-worker
+            # ANCHOR: exercise-late-worker-on_lease
             task.token = LeaseToken(self.incarnation, self.last_lease)
             leased.append(LeasedTask(id, task.payload, expires_at,
                                      task.attempts, task.max_attempts, task.token))
-            # STARTER:
-            #| token = LeaseToken(self.incarnation, self.last_lease)
-            #| leased.append(LeasedTask(id, task.payload, expires_at,
-            #|                          task.attempts, task.max_attempts, token))
+            # ANCHOR_END: exercise-late-worker-on_lease
         return q.Leased(leased)
+    # ANCHOR_END: on_lease
 
     def on_ack(self, command: q.Ack) -> Result:
         if not self.is_held(command):
@@ -98,15 +85,14 @@ class Queue(q.Broker):
         self.tasks[command.task].until = self.now() + command.visibility_ms
         return Done()
 
+    # ANCHOR: is_held
     def is_held(self, held: q.Holding) -> bool:
-        # SOLUTION: late-worker
+        # ANCHOR: exercise-late-worker-is_held
         """An earlier holder of the task has a different token."""
         task = self.tasks.get(held.task)
         return task is not None and task.state == "processing" and task.token == held.token
-        # STARTER:
-        #| """Somebody holds the task. Is it the one who asks?"""
-        #| task = self.tasks.get(held.task)
-        #| return task is not None and task.state == "processing"
+        # ANCHOR_END: exercise-late-worker-is_held
+    # ANCHOR_END: is_held
 
     def end_leases(self) -> None:
         now = self.now()
@@ -114,8 +100,9 @@ class Queue(q.Broker):
             if task.state == "processing" and task.until <= now:
                 self.give_back(task)
 
+    # ANCHOR: give_back
     def give_back(self, task: Task) -> None:
-        # SOLUTION: retry
+        # ANCHOR: exercise-retry-give_back
         """After a failed attempt, retries the task after a backoff or makes it a dead
         letter."""
         if task.attempts == task.max_attempts:
@@ -123,11 +110,8 @@ class Queue(q.Broker):
             return
         task.state = "pending"
         task.until = self.now() + self.backoff_ms(task.attempts)
-        # STARTER:
-        #| """An attempt has failed. A task must never be delivered more than max_attempts times, and must wait
-        #| for a backoff between deliveries. When no attempt is left, it is a dead letter."""
-        #| task.state = "pending"
-        #| task.until = self.now()
+        # ANCHOR_END: exercise-retry-give_back
+    # ANCHOR_END: give_back
 
     def backoff_ms(self, attempts: int) -> int:
         """Doubles with each attempt, to spare what is broken. Half of it is random, so that tasks

@@ -1,13 +1,7 @@
-// SOLUTION: retry
+// ANCHOR: exercise-retry-intro
 // The broker's core, stage 3: a lease has a token, so a worker that lost its task cannot end it.
 // A task that fails is tried again, later each time, and in the end put aside as a dead letter.
-// STARTER:
-//| // SOLUTION: late-worker
-//| // The broker's core, nearly stage 3: a lease has a token, so a worker that lost its task cannot end
-//| // it. A task that fails is tried again at once, and for ever.
-//| // STARTER:
-//| //| // The broker's core after stage 2, and a few things more: workers can give tasks back, and ask for
-//| //| // more time. isHeld() is asked before anything is done to a task.
+// ANCHOR_END: exercise-retry-intro
 //
 // queue_support.ts defines the commands and results, and calls one handler for each request.
 import type * as q from "./queue_support.ts";
@@ -21,9 +15,9 @@ type Task = {
   maxAttempts: number;
   attempts: number; // number of deliveries so far
   state: "pending" | "processing" | "failed"; // failed: a dead letter
-  // SOLUTION: late-worker
+  // ANCHOR: exercise-late-worker-Task
   token?: LeaseToken; // of its last lease
-  // STARTER: nothing
+  // ANCHOR_END: exercise-late-worker-Task
   until: number; // pending: nobody gets it before; processing: the lease ends
 };
 
@@ -48,6 +42,7 @@ class Queue extends Broker {
     return { type: "enqueued", tasks: ids };
   }
 
+  // ANCHOR: onLease
   onLease({ queue, max, visibilityMs }: q.LeaseCommand): Result {
     const leased: LeasedTask[] = [];
     const expiresAt = this.wallClock() + visibilityMs;
@@ -56,16 +51,15 @@ class Queue extends Broker {
       if (task.queue !== queue || task.state !== "pending" || this.now() < task.until) continue;
       task.state = "processing";
       task.until = this.now() + visibilityMs;
-      // SOLUTION: late-worker
+      // ANCHOR: exercise-late-worker-onLease
       task.token = leaseToken(this.incarnation, ++this.lastLease);
       const { payload, maxAttempts, token } = task;
-      // STARTER:
-      //| const token = leaseToken(this.incarnation, ++this.lastLease);
-      //| const { payload, maxAttempts } = task;
+      // ANCHOR_END: exercise-late-worker-onLease
       leased.push({ task: id, payload, expiresAt, attempt: ++task.attempts, maxAttempts, token });
     }
     return { type: "leased", tasks: leased };
   }
+  // ANCHOR_END: onLease
 
   onAck(command: q.Ack): Result {
     if (!this.isHeld(command)) return { type: "refused", reason: "stale_lease" };
@@ -85,18 +79,13 @@ class Queue extends Broker {
     return { type: "done" };
   }
 
-  // SOLUTION: late-worker
+  // ANCHOR: exercise-late-worker-isHeld
   // An earlier holder of the task has a different token.
   private isHeld(held: q.Holding): boolean {
     const task = this.tasks.get(held.task);
     return task?.state === "processing" && task.token === held.token;
   }
-  // STARTER:
-  //| // Somebody holds the task. Is it the one who asks?
-  //| private isHeld(held: q.Holding): boolean {
-  //|   const task = this.tasks.get(held.task);
-  //|   return task?.state === "processing";
-  //| }
+  // ANCHOR_END: exercise-late-worker-isHeld
 
   private endLeases(): void {
     for (const task of this.tasks.values()) {
@@ -104,7 +93,7 @@ class Queue extends Broker {
     }
   }
 
-  // SOLUTION: retry
+  // ANCHOR: exercise-retry-giveBack
   // After a failed attempt, retries the task after a backoff or makes it a dead letter.
   private giveBack(task: Task): void {
     if (task.attempts === task.maxAttempts) {
@@ -114,13 +103,7 @@ class Queue extends Broker {
     task.state = "pending";
     task.until = this.now() + this.backoffMs(task.attempts);
   }
-  // STARTER:
-  //| // An attempt has failed. A task must never be delivered more than maxAttempts times, and must wait
-  //| // for a backoff between deliveries. When no attempt is left, it is a dead letter.
-  //| private giveBack(task: Task): void {
-  //|   task.state = "pending";
-  //|   task.until = this.now();
-  //| }
+  // ANCHOR_END: exercise-retry-giveBack
 
   // Doubles with each attempt, to spare what is broken. Half of it is random, so that tasks which
   // failed together don't come back together.

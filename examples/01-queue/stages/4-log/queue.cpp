@@ -1,3 +1,4 @@
+// ANCHOR: all
 #include "queue.hpp"
 
 #include <algorithm>
@@ -43,6 +44,7 @@ void Queue::step(const core::Now& now, const Input& input, Ready& ready) noexcep
   finish(out, ready);
 }
 
+// ANCHOR: on_start
 void Queue::on_start(const core::Now& now, const core::Start<Protocol>& start) {
   incarnation_ = start.incarnation;
   last_write_ = start.recovered.last_control;
@@ -51,12 +53,14 @@ void Queue::on_start(const core::Now& now, const core::Start<Protocol>& start) {
     for (const Record& record : write.records) apply(now, record);
   }
 }
+// ANCHOR_END: on_start
 
 void Queue::on_closed(core::SessionId session) {
   std::erase_if(held_replies_,
                 [&](const HeldReply& held) { return held.reply.session == session; });
 }
 
+// ANCHOR: finish
 /// One write holds all of a step's changes, so a crash keeps all of them or none. The replies
 /// wait for that write. Even a rejection waits, because it may depend on a change that is not
 /// durable yet.
@@ -74,6 +78,7 @@ void Queue::finish(Decisions& out, Ready& ready) {
     held_replies_.pop_front();
   }
 }
+// ANCHOR_END: finish
 
 Result Queue::answer_to(const core::Now& now, const Command& command, Decisions& out) {
   return std::visit(core::Overloaded{
@@ -217,10 +222,12 @@ Result Queue::on_drop_dead(const core::Now& now, const DropDead& command, Decisi
 
 // ---- The changes --------------------------------------------------------------------------------
 
+// ANCHOR: change
 void Queue::change(const core::Now& now, const Record& record, Decisions& out) {
   apply(now, record);
   out.records.push_back(record);
 }
+// ANCHOR_END: change
 
 void Queue::apply(const core::Now& now, const Record& record) {
   std::visit(
@@ -283,3 +290,4 @@ std::uint64_t Queue::digest() const {
 }
 
 }  // namespace queue
+// ANCHOR_END: all

@@ -1,3 +1,4 @@
+// ANCHOR: all
 // The broker's core, stage 4: every change is a record in a log on disk, and nobody is told of a
 // change before its record is durable. A restart makes the same changes again.
 #pragma once
@@ -98,3 +99,4 @@ class Queue {
 };
 
 }  // namespace queue
+// ANCHOR_END: all

@@ -1,3 +1,4 @@
+# ANCHOR: all
 """The broker's core, stage 4: every change goes into a write-ahead log, and replies wait until it is durable.
 
 queue_support.py defines the commands and results, and calls one handler for each request.
@@ -30,10 +31,12 @@ class Queue(q.Broker):
         self.last_write = self.persisted = 0
         self.held_replies: deque[tuple[int, q.Caller, Result]] = deque()  # each with the write that it waits for
 
+    # ANCHOR: on_start
     def on_start(self, saved: q.Saved) -> None:
         self.last_write = self.persisted = saved.last_write
         for record in saved.records:
             self.apply(record)
+    # ANCHOR_END: on_start
 
     def on_request(self, caller: q.Caller, command: q.Command) -> None:
         self.end_leases()
@@ -43,6 +46,7 @@ class Queue(q.Broker):
         self.persisted = number
         self.release_replies()
 
+    # ANCHOR: finish-to-release_replies
     def finish(self, caller: q.Caller, result: Result) -> None:
         """One write holds all of a request's changes, so a crash keeps all or none. Even a
         rejection waits, because it may depend on a change that is not durable yet."""
@@ -57,6 +61,7 @@ class Queue(q.Broker):
         while self.held_replies and self.held_replies[0][0] <= self.persisted:
             _, caller, result = self.held_replies.popleft()
             self.reply(caller, result)
+    # ANCHOR_END: finish-to-release_replies
 
     def on_enqueue(self, command: q.Enqueue) -> Result:
         ids = []
@@ -148,9 +153,11 @@ class Queue(q.Broker):
         task = self.tasks.get(id)
         return task is not None and task.queue == queue and task.state == "failed"
 
+    # ANCHOR: change
     def change(self, record: q.Change) -> None:
         self.apply(record)
         self.records.append(record)
+    # ANCHOR_END: change
 
     def apply(self, record: q.Change) -> None:
         """The only function that modifies tasks, both now and during recovery."""
@@ -181,3 +188,4 @@ class Queue(q.Broker):
 
 if __name__ == "__main__":
     q.serve(Queue)
+# ANCHOR_END: all

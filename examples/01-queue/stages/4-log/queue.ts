@@ -1,3 +1,4 @@
+// ANCHOR: all
 // The broker's core, stage 4: every change goes into a write-ahead log, and replies wait until it is durable.
 //
 // queue_support.ts defines the commands and results, and calls one handler for each request.
@@ -25,10 +26,12 @@ class Queue extends Broker {
   private persisted = 0;
   private heldReplies: { after: number; caller: q.Caller; result: Result }[] = [];
 
+  // ANCHOR: onStart
   onStart(saved: q.Saved): void {
     this.lastWrite = this.persisted = saved.lastWrite;
     for (const record of saved.records) this.apply(record);
   }
+  // ANCHOR_END: onStart
 
   onRequest(caller: q.Caller, command: q.AnyCommand): void {
     this.endLeases();
@@ -40,6 +43,7 @@ class Queue extends Broker {
     this.releaseReplies();
   }
 
+  // ANCHOR: finish-to-releaseReplies
   // One write holds all of a request's changes, so a crash keeps all or none. Even a rejection
   // waits, because it may depend on a change that is not durable yet.
   private finish(caller: q.Caller, result: Result): void {
@@ -54,6 +58,7 @@ class Queue extends Broker {
     }
     this.heldReplies = this.heldReplies.filter(({ after }) => after > this.persisted);
   }
+  // ANCHOR_END: finish-to-releaseReplies
 
   onEnqueue({ queue, tasks }: q.Enqueue): Result {
     const ids: number[] = [];
@@ -155,10 +160,12 @@ class Queue extends Broker {
     return this.tasks.get(id) as Task;
   }
 
+  // ANCHOR: change
   private change(record: q.Change): void {
     this.apply(record);
     this.records.push(record);
   }
+  // ANCHOR_END: change
 
   // The only function that modifies tasks, both now and during recovery.
   private apply(record: q.Change): void {
@@ -200,3 +207,4 @@ class Queue extends Broker {
 }
 
 serve(Queue);
+// ANCHOR_END: all

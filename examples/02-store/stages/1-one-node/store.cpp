@@ -1,3 +1,4 @@
+// ANCHOR: all
 #include "store.hpp"
 
 #include <algorithm>
@@ -23,8 +24,7 @@ void Store::step(const core::Now&, const Input& input, Ready& ready) noexcept {
              request->command);
 }
 
-// SOLUTION: albums
-// ANCHOR: commands
+// ANCHOR: exercise-albums-put
 void Store::put(const Request& request, const Put& put, Ready& ready) {
   save(request, {put.key, {}, put.value}, ready);
 }
@@ -42,15 +42,9 @@ void Store::get(const Request& request, const Get& get, Ready& ready) {
   }
   ready.replies.push_back({request.session, request.request, result});
 }
-// ANCHOR_END: commands
-// STARTER:
-//| void Store::put(const Request& request, const Put& put, Ready& ready) {}
-//|
-//| void Store::erase(const Request& request, const Delete& erase, Ready& ready) {}
-//|
-//| void Store::get(const Request& request, const Get& get, Ready& ready) {}
+// ANCHOR_END: exercise-albums-put
 
-// ANCHOR: disk
+// ANCHOR: save-to-on_persisted
 /// Starts the disk write. The reply has to wait, because the entry is not durable yet.
 void Store::save(const Request& request, Entry entry, Ready& ready) {
   entry.version = {1, ++last_number_};
@@ -68,6 +62,7 @@ void Store::on_persisted(const core::Persisted& persisted, Ready& ready) {
     ready.replies.push_back({saved.session, saved.request, Written{saved.entry.version}});
   }
 }
+// ANCHOR_END: save-to-on_persisted
 
 /// After a restart: all writes again, in their order.
 void Store::on_start(const core::Start<Protocol>& start) {
@@ -80,7 +75,6 @@ void Store::on_start(const core::Start<Protocol>& start) {
   }
   last_write_ = start.recovered.last_control;
 }
-// ANCHOR_END: disk
 
 std::uint64_t Store::digest() const {
   core::Digest digest;
@@ -89,3 +83,4 @@ std::uint64_t Store::digest() const {
 }
 
 }  // namespace store
+// ANCHOR_END: all

@@ -1,3 +1,4 @@
+// ANCHOR: all
 // The store's core, stage 1: one node. It keeps each key's value, and answers a write when that is
 // on its disk.
 #pragma once
@@ -52,3 +53,4 @@ class Store {
 };
 
 }  // namespace store
+// ANCHOR_END: all

@@ -1,3 +1,4 @@
+# ANCHOR: all
 """Stage 1: one node. It keeps each key's value, and acknowledges a write once that is on its disk."""
 
 from store_support import Entry, Found, Json, Missing, Node, Record, Request, Version, Written, serve
@@ -9,8 +10,7 @@ class Store(Node):
         self.entries: dict[str, Entry] = {}  # on disk
         self.last_number = 0  # of a version
 
-    # SOLUTION: albums
-    # ANCHOR: commands
+    # ANCHOR: exercise-albums-on_put
     def on_put(self, request: Request, value: bytes) -> None:
         self.save(request, value)
 
@@ -25,17 +25,7 @@ class Store(Node):
             self.reply(request, Missing(entry.version))
         else:
             self.reply(request, Found(entry.value, entry.version))
-
-    # ANCHOR_END: commands
-    # STARTER:
-    #| def on_put(self, request: Request, value: bytes) -> None:
-    #|     pass
-    #|
-    #| def on_delete(self, request: Request) -> None:
-    #|     pass
-    #|
-    #| def on_get(self, request: Request) -> None:
-    #|     pass
+    # ANCHOR_END: exercise-albums-on_put
 
     # ANCHOR: save
     def save(self, request: Request, value: bytes | None) -> None:
@@ -48,7 +38,6 @@ class Store(Node):
             self.reply(request, Written(entry.version))
 
         self.persist(entry, on_durable)
-
     # ANCHOR_END: save
 
     def on_start(self, log: list[Record]) -> None:
@@ -60,3 +49,4 @@ class Store(Node):
 
 if __name__ == "__main__":
     serve(Store)
+# ANCHOR_END: all

@@ -1,3 +1,4 @@
+// ANCHOR: all
 // Stage 1: one node. It keeps each key's value, and acknowledges a write once that is on its disk.
 import type { DiskRecord, Entry, Request } from "./store_support.ts";
 import { NEVER, Node, serve } from "./store_support.ts";
@@ -6,8 +7,7 @@ class Store extends Node {
   entries = new Map<string, Entry>(); // on disk
   lastNumber = 0; // of a version
 
-  // SOLUTION: albums
-  // ANCHOR: commands
+  // ANCHOR: exercise-albums-onPut
   onPut(request: Request, value: Uint8Array): void {
     this.save(request, value);
   }
@@ -21,13 +21,7 @@ class Store extends Node {
     if (value === undefined) this.reply(request, { type: "missing", version });
     else this.reply(request, { type: "found", value, version });
   }
-  // ANCHOR_END: commands
-  // STARTER:
-  //| onPut(request: Request, value: Uint8Array): void {}
-  //|
-  //| onDelete(request: Request): void {}
-  //|
-  //| onGet(request: Request): void {}
+  // ANCHOR_END: exercise-albums-onPut
 
   // ANCHOR: save
   /** Writes an entry for the request's key, and replies once it is durable. */
@@ -51,3 +45,4 @@ class Store extends Node {
 }
 
 serve(Store);
+// ANCHOR_END: all

@@ -45,8 +45,7 @@ void Store::write(const Request& request, Entry entry, Level level, Ready& ready
   replicate({starts_, number, std::move(entry)}, ready);
 }
 
-// SOLUTION: replicate
-// ANCHOR: replication
+// ANCHOR: exercise-replicate-replicate
 /// On the leader: gets a new write onto every node's disk.
 void Store::replicate(const Replicate& message, Ready& ready) {
   for (const core::Peer& member : config_.members) {
@@ -72,26 +71,7 @@ void Store::on_has(core::NodeId from, Number number, Ready& ready) {
   if (waiting.level == Level::all) needed = all;
   if (waiting.nodes.size() >= needed) acknowledge(number, ready);
 }
-// ANCHOR_END: replication
-// STARTER:
-//| /// On the leader: a client has sent a write. Whatever its level, every node that is reachable
-//| /// must get it.
-//| void Store::replicate(const Replicate& message, Ready& ready) {
-//|   save(message.entry, config_.self, message.number, ready);
-//| }
-//|
-//| /// On a follower: the leader has sent a write. The leader may count this node only once the
-//| /// write would survive its crash.
-//| void Store::on_replicate(core::NodeId from, const Replicate& message, Ready& ready) {}
-//|
-//| /// On the leader: a node, which may be the leader itself, has a write on disk. The client may
-//| /// be told only when as many different disks have it as its level requires. Messages can arrive
-//| /// twice.
-//| void Store::on_has(core::NodeId from, Number number, Ready& ready) {
-//|   const auto found = waiting_.find(number);
-//|   if (found == waiting_.end()) return;  // already acknowledged, or timed out
-//|   acknowledge(number, ready);
-//| }
+// ANCHOR_END: exercise-replicate-replicate
 
 /// Tells the client that its write has succeeded, and removes the write from waiting_.
 void Store::acknowledge(Number number, Ready& ready) {

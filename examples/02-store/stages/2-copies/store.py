@@ -61,8 +61,7 @@ class Store(Node):
         self.waiting[number] = Waiting(request, entry.version, self.now_ms + self.request_timeout_ms)
         self.replicate(Replicate(self.starts, number, entry))
 
-    # SOLUTION: replicate
-    # ANCHOR: replication
+    # ANCHOR: exercise-replicate-replicate
     def replicate(self, message: Replicate) -> None:
         """On the leader: gets a new write onto every node's disk."""
         for peer in self.peers:
@@ -82,26 +81,7 @@ class Store(Node):
         needed = {"one": 1, "quorum": self.majority, "all": len(self.nodes)}
         if len(waiting.nodes) >= needed[waiting.request.level]:
             self.acknowledge(number)
-
-    # ANCHOR_END: replication
-    # STARTER:
-    #| def replicate(self, message: Replicate) -> None:
-    #|     """On the leader: a client has sent a write. Whatever its level, every node that is
-    #|     reachable must get it."""
-    #|     self.save(message.entry, self.id, message.number)
-    #|
-    #| def on_replicate(self, sender: int, message: Replicate) -> None:
-    #|     """On a follower: the leader has sent a write. The leader may count this node only once the
-    #|     write would survive its crash."""
-    #|
-    #| def on_has(self, sender: int, number: int) -> None:
-    #|     """On the leader: a node, which may be the leader itself, has a write on disk. The client
-    #|     may be told only when as many different disks have it as its level requires. Messages can
-    #|     arrive twice."""
-    #|     waiting = self.waiting.get(number)
-    #|     if waiting is None:
-    #|         return  # already acknowledged, or timed out
-    #|     self.acknowledge(number)
+    # ANCHOR_END: exercise-replicate-replicate
 
     def acknowledge(self, number: int) -> None:
         """Tells the client that its write has succeeded, and removes the write from `waiting`."""

@@ -37,8 +37,7 @@ class Store extends Node {
     this.replicate({ type: "replicate", epoch: this.starts, number, entry: { key: request.key, version, value } });
   }
 
-  // SOLUTION: replicate
-  // ANCHOR: replication
+  // ANCHOR: exercise-replicate-replicate
   /** On the leader: gets a new write onto every node's disk. */
   replicate(message: Replicate): void {
     for (const peer of this.peers) this.send(peer, message);
@@ -58,32 +57,7 @@ class Store extends Node {
     const needed = { one: 1, quorum: this.majority, all: this.nodes.length };
     if (waiting.nodes.size >= needed[waiting.request.level]) this.acknowledge(number);
   }
-  // ANCHOR_END: replication
-  // STARTER:
-  //| /**
-  //|  * On the leader: a client has sent a write. Whatever its level, every node that is reachable must
-  //|  * get it.
-  //|  */
-  //| replicate(message: Replicate): void {
-  //|   this.save(message.entry, this.id, message.number);
-  //| }
-  //|
-  //| /**
-  //|  * On a follower: the leader has sent a write. The leader may count this node only once the write
-  //|  * would survive its crash.
-  //|  */
-  //| onReplicate(sender: number, message: Replicate): void {}
-  //|
-  //| /**
-  //|  * On the leader: a node, which may be the leader itself, has a write on disk. The client may be
-  //|  * told only when as many different disks have it as its level requires. Messages can arrive
-  //|  * twice.
-  //|  */
-  //| onHas(sender: number, number: number): void {
-  //|   const waiting = this.waiting.get(number);
-  //|   if (!waiting) return; // already acknowledged, or timed out
-  //|   this.acknowledge(number);
-  //| }
+  // ANCHOR_END: exercise-replicate-replicate
 
   /** Tells the client that its write has succeeded, and removes the write from `waiting`. */
   acknowledge(number: number): void {

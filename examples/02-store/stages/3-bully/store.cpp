@@ -34,7 +34,6 @@ void Store::step(const core::Now& now, const Input& input, Ready& ready) noexcep
              input);
 }
 
-// ANCHOR: write
 /// A new leader counts on from the highest number that it has seen. At level one the copies follow
 /// when they can (asynchronous). At the others the client waits until so many nodes have one
 /// (synchronous).
@@ -66,7 +65,6 @@ void Store::on_has(core::NodeId from, Number number, Ready& ready) {
   ready.replies.push_back({waiting.session, waiting.request, Written{waiting.version}});
   waiting_.erase(found);
 }
-// ANCHOR_END: write
 
 /// This node's copy, whatever the others have.
 void Store::get(const Request& request, const Get& get, Ready& ready) {
@@ -79,8 +77,7 @@ void Store::get(const Request& request, const Get& get, Ready& ready) {
   ready.replies.push_back({request.session, request.request, result});
 }
 
-// ANCHOR: election
-// SOLUTION: leader-dies
+// ANCHOR: exercise-leader-dies-leader
 /// The highest ID among the live nodes. This takes no vote, because all nodes reach the same
 /// result as long as they agree on which nodes are alive.
 core::NodeId Store::leader() const {
@@ -96,12 +93,7 @@ bool Store::hears(core::NodeId node) const {
   return heard != heard_at_.end() &&
          now_ - heard->second < std::chrono::milliseconds(config_.silence_ms);
 }
-// STARTER:
-//| /// The highest id on the list, dead or alive.
-//| core::NodeId Store::leader() const { return config_.members.back().id; }
-//|
-//| /// Has that node said anything lately?
-//| bool Store::hears(core::NodeId node) const { return true; }
+// ANCHOR_END: exercise-leader-dies-leader
 
 /// I am alive.
 void Store::beat(Ready& ready) {
@@ -111,7 +103,6 @@ void Store::beat(Ready& ready) {
     ready.messages.push_back({member.id, core::Lane::control, Heartbeat{1, leader(), true, 0}});
   }
 }
-// ANCHOR_END: election
 
 void Store::on_message(core::NodeId from, const Message& message, Ready& ready) {
   heard_at_[from] = now_;

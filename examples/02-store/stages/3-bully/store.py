@@ -40,8 +40,7 @@ class Store(Node):
         self.waiting: dict[int, Waiting] = {}  # by number
         self.last_number = 0  # the highest in any version that this node has seen
 
-    # SOLUTION: leader-dies
-    # ANCHOR: election
+    # ANCHOR: exercise-leader-dies-leader
     def leader(self) -> int:
         """The highest ID among the live nodes."""
         return max(node for node in self.nodes if node == self.id or self.hears(node))
@@ -50,16 +49,7 @@ class Store(Node):
         """The failure detector: has a message from that node arrived recently?"""
         heard_at = self.heard_at_ms.get(node)
         return heard_at is not None and self.now_ms - heard_at < self.silence_ms
-
-    # ANCHOR_END: election
-    # STARTER:
-    #| def leader(self) -> int:
-    #|     """The highest ID on the list, dead or alive."""
-    #|     return max(self.nodes)
-    #|
-    #| def hears(self, node: int) -> bool:
-    #|     """The failure detector: has a message from that node arrived recently?"""
-    #|     return True
+    # ANCHOR_END: exercise-leader-dies-leader
 
     def on_timeout(self) -> None:
         self.set_timer(self.heartbeat_ms)

@@ -11,8 +11,7 @@ class Store extends Node {
   waiting = new Map<number, Waiting>(); // by number, the oldest first
   lastNumber = 0; // the highest in any version that this node has seen
 
-  // SOLUTION: leader-dies
-  // ANCHOR: election
+  // ANCHOR: exercise-leader-dies-leader
   /** The highest ID among the live nodes. */
   leader(): number {
     return Math.max(this.id, ...this.nodes.filter((node) => this.hears(node)));
@@ -23,17 +22,7 @@ class Store extends Node {
     const heardAt = this.heardAtMs.get(node);
     return heardAt !== undefined && this.nowMs - heardAt < this.silenceMs;
   }
-  // ANCHOR_END: election
-  // STARTER:
-  //| /** The highest ID on the list, dead or alive. */
-  //| leader(): number {
-  //|   return Math.max(...this.nodes);
-  //| }
-  //|
-  //| /** The failure detector: has a message from that node arrived recently? */
-  //| hears(node: number): boolean {
-  //|   return true;
-  //| }
+  // ANCHOR_END: exercise-leader-dies-leader
 
   onTimeout(): void {
     this.setTimer(this.heartbeatMs);

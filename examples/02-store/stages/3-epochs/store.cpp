@@ -49,8 +49,7 @@ void Store::on_message(core::NodeId from, const Message& message, Ready& ready) 
 
 // ---- Epochs -------------------------------------------------------------------------------------
 
-// SOLUTION: split-brain
-// ANCHOR: epochs
+// ANCHOR: exercise-split-brain-observe_epoch
 /// Called with the epoch of every heartbeat, vote request and replicated write.
 void Store::observe_epoch(Epoch epoch) {
   if (epoch <= epoch_) return;
@@ -77,25 +76,7 @@ void Store::on_replicate(core::NodeId from, const Replicate& message, Ready& rea
   if (message.epoch < epoch_) return;
   save(message.entry, from, Has{message.number, message.entry.version, {}}, ready);
 }
-// ANCHOR_END: epochs
-// STARTER:
-//| /// Called with the epoch of every heartbeat, vote request and replicated write. A node's epoch
-//| /// never decreases, and it never leads or campaigns in an epoch that it knows is out of date.
-//| void Store::observe_epoch(Epoch epoch) {}
-//|
-//| /// A candidate asks for this node's vote. A vote is a promise to ignore older epochs, and must
-//| /// hold even after a crash.
-//| void Store::on_stand(core::NodeId from, const Stand& stand, Ready& ready) {}
-//|
-//| /// A vote for this node has arrived. Its own is always the first. A node may lead only in an
-//| /// epoch in which a majority has voted for it. Votes can arrive late or twice.
-//| void Store::on_promised(core::NodeId from, const Promised& vote) { become_leader(); }
-//|
-//| /// A node that believes it is the leader, possibly this one, has sent a write. Once a newer
-//| /// leader is elected, an older one must not reach a quorum.
-//| void Store::on_replicate(core::NodeId from, const Replicate& message, Ready& ready) {
-//|   save(message.entry, from, Has{message.number, message.entry.version, {}}, ready);
-//| }
+// ANCHOR_END: exercise-split-brain-observe_epoch
 
 /// Each epoch belongs to one node: of three nodes, node 2 has 2, 5, 8 and so on.
 void Store::start_election(Ready& ready) {

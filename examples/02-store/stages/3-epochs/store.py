@@ -1,3 +1,4 @@
+# ANCHOR: all
 """Stage 3 with epochs. The highest live ID is only a candidate: it leads once a majority has voted for its epoch,
 and those voters reject writes from older epochs."""
 
@@ -49,8 +50,7 @@ class Store(Node):
         self.entries: dict[str, Entry] = {}  # on disk
         self.waiting: dict[int, Waiting] = {}  # by number
 
-    # SOLUTION: split-brain
-    # ANCHOR: epochs
+    # ANCHOR: exercise-split-brain-observe_epoch
     def observe_epoch(self, epoch: int) -> None:
         """Called with the epoch of every heartbeat, vote request and replicated write."""
         if epoch > self.epoch:
@@ -77,27 +77,7 @@ class Store(Node):
         if message.epoch < self.epoch:
             return
         self.save(message.entry, sender, Has(message.number, message.entry.version))
-
-    # ANCHOR_END: epochs
-    # STARTER:
-    #| def observe_epoch(self, epoch: int) -> None:
-    #|     """Called with the epoch of every heartbeat, vote request and replicated write. A node's
-    #|     epoch never decreases, and it never leads or campaigns in an epoch that it knows is out of
-    #|     date."""
-    #|
-    #| def on_stand(self, sender: int, stand: Stand) -> None:
-    #|     """A candidate asks for this node's vote. A vote is a promise to ignore older epochs, and
-    #|     must hold even after a crash."""
-    #|
-    #| def on_promised(self, sender: int, vote: Promised) -> None:
-    #|     """A vote for this node has arrived. Its own is always the first. A node may lead only in an
-    #|     epoch in which a majority has voted for it. Votes can arrive late or twice."""
-    #|     self.become_leader()
-    #|
-    #| def on_replicate(self, sender: int, message: Replicate) -> None:
-    #|     """A node that believes it is the leader, possibly this one, has sent a write. Once a newer
-    #|     leader is elected, an older one must not reach a quorum."""
-    #|     self.save(message.entry, sender, Has(message.number, message.entry.version))
+    # ANCHOR_END: exercise-split-brain-observe_epoch
 
     def start_election(self) -> None:
         """Each epoch belongs to one node: of three nodes, node 2 has 2, 5, 8 and so on."""
@@ -202,3 +182,4 @@ class Store(Node):
 
 if __name__ == "__main__":
     serve(Store)
+# ANCHOR_END: all

@@ -1,3 +1,4 @@
+// ANCHOR: all
 // Stage 3 with epochs. The highest live ID is only a candidate: it leads once a majority has voted for its epoch,
 // and those voters reject writes from older epochs.
 import type { DiskRecord, Entry, Has, Message, Promised, Replicate, Request, Stand, Version } from "./store_support.ts";
@@ -16,8 +17,7 @@ export class Store extends Node {
   entries = new Map<string, Entry>(); // on disk
   waiting = new Map<number, Waiting>(); // by number, the oldest first
 
-  // SOLUTION: split-brain
-  // ANCHOR: epochs
+  // ANCHOR: exercise-split-brain-observeEpoch
   /** Called with the epoch of every heartbeat, vote request and replicated write. */
   observeEpoch(epoch: number): void {
     if (epoch <= this.epoch) return;
@@ -46,36 +46,7 @@ export class Store extends Node {
     const { number, entry } = message;
     this.save({ type: "entry", ...entry }, sender, { type: "has", number, version: entry.version });
   }
-  // ANCHOR_END: epochs
-  // STARTER:
-  //| /**
-  //|  * Called with the epoch of every heartbeat, vote request and replicated write. A node's epoch
-  //|  * never decreases, and it never leads or campaigns in an epoch that it knows is out of date.
-  //|  */
-  //| observeEpoch(epoch: number): void {}
-  //|
-  //| /**
-  //|  * A candidate asks for this node's vote. A vote is a promise to ignore older epochs, and must
-  //|  * hold even after a crash.
-  //|  */
-  //| onStand(sender: number, { epoch }: Stand): void {}
-  //|
-  //| /**
-  //|  * A vote for this node has arrived. Its own is always the first. A node may lead only in an epoch
-  //|  * in which a majority has voted for it. Votes can arrive late or twice.
-  //|  */
-  //| onPromised(sender: number, vote: Promised): void {
-  //|   this.becomeLeader();
-  //| }
-  //|
-  //| /**
-  //|  * A node that believes it is the leader, possibly this one, has sent a write. Once a newer leader
-  //|  * is elected, an older one must not reach a quorum.
-  //|  */
-  //| onReplicate(sender: number, message: Replicate): void {
-  //|   const { number, entry } = message;
-  //|   this.save({ type: "entry", ...entry }, sender, { type: "has", number, version: entry.version });
-  //| }
+  // ANCHOR_END: exercise-split-brain-observeEpoch
 
   /** Each epoch belongs to one node: of three nodes, node 2 has 2, 5, 8 and so on. */
   startElection(): void {
@@ -187,3 +158,4 @@ export class Store extends Node {
 }
 
 serve(Store);
+// ANCHOR_END: all

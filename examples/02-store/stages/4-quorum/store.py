@@ -1,3 +1,4 @@
+# ANCHOR: all
 """Stage 4: quorum reads with read repair, and anti-entropy. Elections and writes come from the previous stage."""
 
 from dataclasses import dataclass, field
@@ -62,8 +63,7 @@ class Store(epochs.Store):
         elif len(operation.seen) >= operation.nodes_needed:
             self.repair_those_behind(has.number, operation)
 
-    # SOLUTION: old-answer
-    # ANCHOR: repair
+    # ANCHOR: exercise-old-answer-is_done
     def is_done(self, operation: Operation) -> bool:
         """May the read return operation.newest?"""
         newest = operation.newest.version
@@ -77,20 +77,7 @@ class Store(epochs.Store):
         behind = [node for node, version in operation.seen.items() if version < newest.version]
         for node in behind:
             self.send(node, Repair(number, newest))
-
-    # ANCHOR_END: repair
-    # STARTER:
-    #| def is_done(self, operation: Operation) -> bool:
-    #|     """May the read return operation.newest? Once it has, no later quorum read, and no later
-    #|     read at this node, may return an older version. The result must also not be older than
-    #|     operation.at_least."""
-    #|     is_enough = self.id in operation.seen and len(operation.seen) >= operation.nodes_needed
-    #|     return is_enough and operation.newest.version >= operation.at_least
-    #|
-    #| def repair_those_behind(self, number: int, operation: Operation) -> None:
-    #|     """Enough nodes have replied, but the read is not done. It must still be able to finish,
-    #|     without waiting for another write. A node replies to a Repair as it does to a read, once the
-    #|     entry is durable."""
+    # ANCHOR_END: exercise-old-answer-is_done
 
     def on_message(self, sender: int, message: Message) -> None:
         super().on_message(sender, message)
@@ -123,3 +110,4 @@ class Store(epochs.Store):
 
 if __name__ == "__main__":
     serve(Store)
+# ANCHOR_END: all

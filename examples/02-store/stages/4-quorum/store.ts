@@ -1,3 +1,4 @@
+// ANCHOR: all
 // Stage 4: quorum reads with read repair, and anti-entropy. Elections and writes come from the previous stage.
 import * as epochs from "./epochs.ts";
 import type { Entry, Has, Message, Request, Version } from "./store_support.ts";
@@ -50,8 +51,7 @@ class Store extends epochs.Store {
     }
   }
 
-  // SOLUTION: old-answer
-  // ANCHOR: repair
+  // ANCHOR: exercise-old-answer-isDone
   /** May the read return operation.newest? */
   isDone({ seen, newest, nodesNeeded, atLeast }: Operation): boolean {
     const current = [...seen].filter(([, version]) => !isNewer(newest.version, version));
@@ -64,24 +64,7 @@ class Store extends epochs.Store {
     const behind = [...seen].filter(([, version]) => isNewer(newest.version, version));
     for (const [node] of behind) this.send(node, { type: "repair", number, entry: newest });
   }
-  // ANCHOR_END: repair
-  // STARTER:
-  //| /**
-  //|  * May the read return operation.newest? Once it has, no later quorum read, and no later read at
-  //|  * this node, may return an older version. The result must also not be older than
-  //|  * operation.atLeast.
-  //|  */
-  //| isDone({ seen, newest, nodesNeeded, atLeast }: Operation): boolean {
-  //|   const isEnough = seen.has(this.id) && seen.size >= nodesNeeded;
-  //|   return isEnough && !isNewer(atLeast, newest.version);
-  //| }
-  //|
-  //| /**
-  //|  * Enough nodes have replied, but the read is not done. It must still be able to finish, without
-  //|  * waiting for another write. A node replies to a Repair as it does to a read, once the entry is
-  //|  * durable.
-  //|  */
-  //| repairThoseBehind(number: number, { seen, newest }: Operation): void {}
+  // ANCHOR_END: exercise-old-answer-isDone
 
   onMessage(sender: number, message: Message): void {
     super.onMessage(sender, message);
@@ -121,3 +104,4 @@ class Store extends epochs.Store {
 }
 
 serve(Store);
+// ANCHOR_END: all

@@ -27,7 +27,6 @@ void Chat::step(const core::Now& now, const Input& input, Ready& ready) noexcept
              request->command);
 }
 
-// ANCHOR: broadcast
 void Chat::join(const Request& request, const Join& join, Ready& ready) {
   names_[request.session] = join.name;
   people_[join.name] = request.session;
@@ -69,7 +68,6 @@ void Chat::tell_everybody(const Event& event, Ready& ready) const {
   for (const auto& [name, session] : people_) sessions.push_back(session);
   ready.pushes.push_back({std::move(sessions), event});
 }
-// ANCHOR_END: broadcast
 
 void Chat::answer(const Request& request, Result result, Ready& ready) {
   ready.replies.push_back({request.session, request.request, std::move(result)});

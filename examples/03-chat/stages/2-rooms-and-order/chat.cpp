@@ -32,7 +32,6 @@ void Chat::step(const core::Now& now, const Input& input, Ready& ready) noexcept
              request->command);
 }
 
-// ANCHOR: join
 /// Who was there before says up to which message it has everything. Others get the last few.
 void Chat::join(const Request& request, const Join& join, Ready& ready) {
   Room& room = rooms_[join.room];
@@ -46,9 +45,7 @@ void Chat::join(const Request& request, const Join& join, Ready& ready) {
   room.people[request.session] = join.name;
   tell_who_is_there(join.room, room, ready);
 }
-// ANCHOR_END: join
 
-// ANCHOR: say
 /// Who says it again, without an answer, gets the number that it has. Nobody hears it before it is
 /// on the disk: a crash would take it back.
 void Chat::say(const core::Now& now, const Request& request, const Say& say, Ready& ready) {
@@ -85,7 +82,6 @@ void Chat::tell_what_is_saved(Ready& ready) {
     answer(saying->request, Said{message.room, message.id, message.number}, ready);
   }
 }
-// ANCHOR_END: say
 
 /// After a restart: all messages again, in their order.
 void Chat::on_start(const core::Start<Protocol>& start) {

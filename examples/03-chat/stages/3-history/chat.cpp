@@ -30,84 +30,71 @@ void Chat::step(const core::Now& now, const Input& input, Ready& ready) noexcept
              request->command);
 }
 
-// ANCHOR: serve
-// SOLUTION: history
+// ANCHOR: exercise-history-join
 /// A returning client resumes after its last message. A new one gets the recent history.
-// STARTER:
-//| /// Every client starts with the next new message.
+// ANCHOR_END: exercise-history-join
 void Chat::join(const Request& request, const Join& join, Ready& ready) {
-  // SOLUTION: rooms
+  // ANCHOR: exercise-rooms-join
   Room& room = rooms_[join.room];
-  // STARTER:
-  //| Room& room = room_;
+  // ANCHOR_END: exercise-rooms-join
   const auto last = static_cast<Number>(room.messages.size());
-  // SOLUTION: slow-line
+  // ANCHOR: exercise-slow-line-join
   const Number few = std::min(last, config_.shown_messages);
   const Number has = join.after ? std::min(last, *join.after) : last - few;
   room.readers[request.session] = {join.name, has + 1, false};
   answer(request, Joined{join.room, 1, has + 1, last}, ready);
-  // STARTER:
-  //| // SOLUTION: history
-  //| const Number few = std::min(last, config_.shown_messages);
-  //| const Number has = join.after ? std::min(last, *join.after) : last - few;
-  //| room.readers[request.session] = {join.name};
-  //| answer(request, Joined{join.room, 1, has + 1, last}, ready);
-  //| for (Number number = has + 1; number <= last; ++number) {
-  //|   ready.pushes.push_back({{request.session}, room.messages[number - 1]});
-  //| }
-  //| // STARTER:
-  //| //| room.readers[request.session] = {join.name};
-  //| //| answer(request, Joined{join.room, 1, last + 1, last}, ready);
+  // ANCHOR_END: exercise-slow-line-join
   on_other_people(join.room, room, ready);
 }
 
-// SOLUTION: slow-line
+// ANCHOR: exercise-slow-line-serve
 /// Sends each reader the messages that it lacks, old or new. Slow readers catch up later.
-// STARTER:
-//| /// Sends the user list to each reader that has an old one. Slow readers get it later.
+// ANCHOR_END: exercise-slow-line-serve
+// ANCHOR: serve
 void Chat::serve(const std::string& name, Room& room, Ready& ready) {
   std::set<std::string> people;  // a user can have several connections
   for (const auto& [session, reader] : room.readers) people.insert(reader.name);
   for (auto& [session, reader] : room.readers) {
     if (slow_.contains(session)) continue;
-    // SOLUTION: slow-line
+    // ANCHOR: exercise-slow-line-serve_2
     for (; reader.next <= room.messages.size(); ++reader.next) {
       ready.pushes.push_back({{session}, room.messages[reader.next - 1]});
     }
-    // STARTER: nothing
+    // ANCHOR_END: exercise-slow-line-serve_2
     if (std::exchange(reader.knows_who_is_there, true)) continue;
     ready.pushes.push_back({{session}, Presence{name, {people.begin(), people.end()}, 0}});
   }
 }
+// ANCHOR_END: serve
 
+// ANCHOR: on_backlog
 void Chat::on_backlog(const core::Backlog& backlog, Ready& ready) {
   if (backlog.full) {
     slow_.insert(backlog.session);
   } else {
     slow_.erase(backlog.session);
-    // SOLUTION: rooms
+    // ANCHOR: exercise-rooms-on_backlog
     for (auto& [name, room] : rooms_) serve(name, room, ready);
-    // STARTER:
-    //| serve("darkroom", room_, ready);
+    // ANCHOR_END: exercise-rooms-on_backlog
   }
 }
-// ANCHOR_END: serve
+// ANCHOR_END: on_backlog
 
+// ANCHOR: on_closed-to-leave
 void Chat::on_closed(core::SessionId session, Ready& ready) {
   slow_.erase(session);
-  // SOLUTION: rooms
+  // ANCHOR: exercise-rooms-on_closed
   for (const auto& [name, room] : rooms_) leave(session, name, ready);
-  // STARTER:
-  //| leave(session, "darkroom", ready);
+  // ANCHOR_END: exercise-rooms-on_closed
 }
 
 void Chat::leave(core::SessionId session, const std::string& name, Ready& ready) {
-  // SOLUTION: rooms
+  // ANCHOR: exercise-rooms-leave
   Room& room = rooms_[name];
-  // STARTER:
-  //| Room& room = room_;
+  // ANCHOR_END: exercise-rooms-leave
   if (room.readers.erase(session) > 0) on_other_people(name, room, ready);
 }
+// ANCHOR_END: on_closed-to-leave
 
 void Chat::on_other_people(const std::string& name, Room& room, Ready& ready) {
   for (auto& [session, reader] : room.readers) reader.knows_who_is_there = false;
@@ -117,15 +104,14 @@ void Chat::on_other_people(const std::string& name, Room& room, Ready& ready) {
 // ---- New messages -------------------------------------------------------------------------------
 
 void Chat::say(const core::Now& now, const Request& request, const Say& say, Ready& ready) {
-  // SOLUTION: rooms
+  // ANCHOR: exercise-rooms-say
   Room& room = rooms_[say.room];
-  // STARTER:
-  //| Room& room = room_;
+  // ANCHOR_END: exercise-rooms-say
   const auto speaker = room.readers.find(request.session);
   if (speaker == room.readers.end()) {
     return answer(request, Refused{say.room, say.id, Refusal::not_in_room}, ready);
   }
-  // SOLUTION: broadcast
+  // ANCHOR: exercise-broadcast-say
   const auto next = static_cast<Number>(room.numbers.size() + 1);
   const auto [known, is_new] = room.numbers.try_emplace(say.id, next);
   const auto at = std::chrono::duration_cast<std::chrono::seconds>(now.wall.time_since_epoch());
@@ -133,14 +119,7 @@ void Chat::say(const core::Now& now, const Request& request, const Say& say, Rea
                         say.id,   speaker->second.name,
                         say.text, static_cast<std::uint32_t>(at.count())};
   if (is_new) journal_.write({message}, ready);
-  // STARTER:
-  //| const Number number = room.numbers.size() + 1;
-  //| room.numbers[say.id] = number;
-  //| const auto at = std::chrono::duration_cast<std::chrono::seconds>(now.wall.time_since_epoch());
-  //| const Message message{say.room, number,
-  //|                       say.id,   speaker->second.name,
-  //|                       say.text, static_cast<std::uint32_t>(at.count())};
-  //| journal_.write({message}, ready);
+  // ANCHOR_END: exercise-broadcast-say
   journal_.hold({request, message});
   tell_what_is_saved(ready);  // a retry may be durable already
 }
@@ -153,48 +132,41 @@ void Chat::on_persisted(const core::Persisted& persisted, Ready& ready) {
 void Chat::tell_what_is_saved(Ready& ready) {
   while (const auto saying = journal_.next()) {
     const Message& message = saying->message;
-    // SOLUTION: rooms
+    // ANCHOR: exercise-rooms-tell_what_is_saved
     Room& room = rooms_[message.room];
-    // STARTER:
-    //| Room& room = room_;
+    // ANCHOR_END: exercise-rooms-tell_what_is_saved
     if (message.number > room.messages.size()) {
       room.messages.push_back(message);
-      // SOLUTION: slow-line
+      // ANCHOR: exercise-slow-line-tell_what_is_saved
       serve(message.room, room, ready);
-      // STARTER:
-      //| // SOLUTION: broadcast
-      //| for (const auto& [session, reader] : room.readers) {
-      //|   ready.pushes.push_back({{session}, message});
-      //| }
-      //| // STARTER:
-      //| //| // The message is durable now, but nobody has been sent it.
+      // ANCHOR_END: exercise-slow-line-tell_what_is_saved
     }
     answer(saying->request, Said{message.room, message.id, message.number}, ready);
   }
 }
 
+// ANCHOR: on_start
 void Chat::on_start(const core::Start<Protocol>& start) {
   journal_.start(start.recovered);
   for (const core::Write<Protocol>& write : start.recovered.log) {
     for (const Record& record : write.records) {
       const Message& message = std::get<Message>(record);
-      // SOLUTION: rooms
+      // ANCHOR: exercise-rooms-on_start
       Room& room = rooms_[message.room];
-      // STARTER:
-      //| Room& room = room_;
+      // ANCHOR_END: exercise-rooms-on_start
       room.messages.push_back(message);
       room.numbers[message.id] = message.number;
     }
   }
 }
+// ANCHOR_END: on_start
 
 Page Chat::read(const Read& read) const {
-  // SOLUTION: rooms
+  // ANCHOR: exercise-rooms-read
   const auto room = rooms_.find(read.room);
   if (room == rooms_.end()) return {};
   const std::vector<Message>& messages = room->second.messages;
-  // STARTER:
-  //| const std::vector<Message>& messages = room_.messages;
+  // ANCHOR_END: exercise-rooms-read
   const auto all = static_cast<Number>(messages.size());
   const Number end = std::min(all, std::max(read.before.value_or(all + 1), Number{1}) - 1);
   const Number begin = end - std::min(end, config_.shown_messages);
@@ -211,17 +183,15 @@ std::uint64_t Chat::digest() const {
     digest.add(name).add(std::uint64_t{room.messages.size()});
     for (const auto& [id, number] : room.numbers) digest.add(id).add(number);
     for (const auto& [session, reader] : room.readers) {
-      // SOLUTION: slow-line
+      // ANCHOR: exercise-slow-line-digest
       digest.add(session).add(reader.name).add(reader.next);
-      // STARTER:
-      //| digest.add(session).add(reader.name);
+      // ANCHOR_END: exercise-slow-line-digest
       digest.add(std::uint64_t{reader.knows_who_is_there});
     }
   };
-  // SOLUTION: rooms
+  // ANCHOR: exercise-rooms-digest
   for (const auto& [name, room] : rooms_) add_room(name, room);
-  // STARTER:
-  //| add_room("darkroom", room_);
+  // ANCHOR_END: exercise-rooms-digest
   for (const core::SessionId session : slow_) digest.add(session);
   for (const auto& held : journal_.held()) {
     digest.add(held.word.message.id).add(held.word.request.session).add(held.word.request.request);

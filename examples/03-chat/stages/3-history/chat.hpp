@@ -1,7 +1,6 @@
-// SOLUTION: slow-line
+// ANCHOR: exercise-slow-line-intro
 // The chat, stage 3: each connection has an offset into the room's log, which one loop delivers.
-// STARTER:
-//| // A chat server that stores each message and broadcasts it to the room.
+// ANCHOR_END: exercise-slow-line-intro
 #pragma once
 
 #include <cstdint>
@@ -33,9 +32,9 @@ class Chat {
  private:
   struct Reader {
     std::string name;
-    // SOLUTION: slow-line
+    // ANCHOR: exercise-slow-line-Reader
     Number next = 1;  // the number of the next message to send
-    // STARTER: nothing
+    // ANCHOR_END: exercise-slow-line-Reader
     bool knows_who_is_there = false;
   };
 
@@ -66,10 +65,9 @@ class Chat {
   static void answer(const Request& request, Result result, Ready& ready);
 
   Config config_;
-  // SOLUTION: rooms
+  // ANCHOR: exercise-rooms-Chat
   std::map<std::string, Room> rooms_;
-  // STARTER:
-  //| Room room_;
+  // ANCHOR_END: exercise-rooms-Chat
   std::set<core::SessionId> slow_;  // their send buffers are full
   core::Journal<Protocol, Saying> journal_;
 };

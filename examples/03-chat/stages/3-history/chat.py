@@ -1,7 +1,6 @@
-# SOLUTION: slow-line
+# ANCHOR: exercise-slow-line-intro
 """The chat, stage 3: each connection has an offset into the room's log, and one loop delivers from there."""
-# STARTER:
-#| """A chat server that stores each message and broadcasts it to the room."""
+# ANCHOR_END: exercise-slow-line-intro
 
 from collections import defaultdict
 from dataclasses import dataclass, field
@@ -14,9 +13,9 @@ class Reader:
     """One connection in one room."""
 
     name: str
-    # SOLUTION: slow-line
+    # ANCHOR: exercise-slow-line-Reader
     next: int  # the number of the next message to send
-    # STARTER: nothing
+    # ANCHOR_END: exercise-slow-line-Reader
     has_presence: bool = False  # it was sent the current user list
 
 
@@ -30,120 +29,102 @@ class Room:
 class Chat(chat.Node):
     def __init__(self, config: chat.Config) -> None:
         super().__init__(config)
-        # SOLUTION: rooms
+        # ANCHOR: exercise-rooms-init
         self.rooms: defaultdict[str, Room] = defaultdict(Room)
-        # STARTER:
-        #| self.room = Room()
+        # ANCHOR_END: exercise-rooms-init
         self.slow: set[chat.Connection] = set()  # their send buffers are full
 
+    # ANCHOR: on_start
     def on_start(self, saved: list[chat.Message]) -> None:
         for message in saved:
-            # SOLUTION: rooms
+            # ANCHOR: exercise-rooms-on_start
             room = self.rooms[message.room]
-            # STARTER:
-            #| room = self.room
+            # ANCHOR_END: exercise-rooms-on_start
             room.messages.append(message)
             room.numbers[message.id] = message.number
+    # ANCHOR_END: on_start
 
     def on_join(self, request: chat.Request, join: chat.Join) -> None:
-        # SOLUTION: rooms
+        # ANCHOR: exercise-rooms-on_join
         room = self.rooms[join.room]
-        # STARTER:
-        #| room = self.room
+        # ANCHOR_END: exercise-rooms-on_join
         last = len(room.messages)
-        # SOLUTION: slow-line
+        # ANCHOR: exercise-slow-line-on_join
         has = max(0, last - self.config.shown_messages) if join.after is None else min(last, join.after)
         self.reply(request, chat.Joined(join.room, first=has + 1, last=last))
         room.readers[request.connection] = Reader(join.name, next=has + 1)
-        # STARTER:
-        #| # SOLUTION: history
-        #| has = max(0, last - self.config.shown_messages) if join.after is None else min(last, join.after)
-        #| self.reply(request, chat.Joined(join.room, first=has + 1, last=last))
-        #| for message in room.messages[has:]:
-        #|     self.send(request.connection, message)
-        #| # STARTER:
-        #| #| self.reply(request, chat.Joined(join.room, first=last + 1, last=last))
-        #| room.readers[request.connection] = Reader(join.name)
+        # ANCHOR_END: exercise-slow-line-on_join
         self.presence_changed(join.room)
 
+    # ANCHOR: serve
     def serve(self, name: str) -> None:
-        # SOLUTION: rooms
+        # ANCHOR: exercise-rooms-serve
         room = self.rooms[name]
-        # STARTER:
-        #| room = self.room
+        # ANCHOR_END: exercise-rooms-serve
         people = sorted({reader.name for reader in room.readers.values()})
         for connection, reader in room.readers.items():
             if connection in self.slow:
                 continue
-            # SOLUTION: slow-line
+            # ANCHOR: exercise-slow-line-serve
             while reader.next <= len(room.messages):
                 self.send(connection, room.messages[reader.next - 1])
                 reader.next += 1
-            # STARTER: nothing
+            # ANCHOR_END: exercise-slow-line-serve
             if not reader.has_presence:
                 self.send(connection, chat.Presence(name, people))
                 reader.has_presence = True
+    # ANCHOR_END: serve
 
+    # ANCHOR: on_backlog
     def on_backlog(self, connection: chat.Connection, full: bool) -> None:
         if full:
             self.slow.add(connection)
         else:
             self.slow.discard(connection)
-            # SOLUTION: rooms
+            # ANCHOR: exercise-rooms-on_backlog
             for name in self.rooms:
                 self.serve(name)
-            # STARTER:
-            #| self.serve("darkroom")
+            # ANCHOR_END: exercise-rooms-on_backlog
+    # ANCHOR_END: on_backlog
 
     def on_say(self, request: chat.Request, say: chat.Say) -> None:
-        # SOLUTION: rooms
+        # ANCHOR: exercise-rooms-on_say
         room = self.rooms[say.room]
-        # STARTER:
-        #| room = self.room
+        # ANCHOR_END: exercise-rooms-on_say
         sender = room.readers.get(request.connection)
         if sender is None:
             self.reply(request, chat.Refused(say.room, say.id, "not_in_room"))
             return
-        # SOLUTION: broadcast
+        # ANCHOR: exercise-broadcast-on_say
         if say.id not in room.numbers:  # otherwise it is a retry
             number = room.numbers[say.id] = len(room.numbers) + 1
             message = chat.Message(say.room, number, say.id, sender.name, say.text, self.unix_time)
             self.save(message)
             self.when_durable(lambda: self.publish(message))
-        # STARTER:
-        #| number = room.numbers[say.id] = len(room.numbers) + 1
-        #| message = chat.Message(say.room, number, say.id, sender.name, say.text, self.unix_time)
-        #| self.save(message)
-        #| self.when_durable(lambda: self.publish(message))
+        # ANCHOR_END: exercise-broadcast-on_say
         said = chat.Said(say.room, say.id, room.numbers[say.id])
         self.when_durable(lambda: self.reply(request, said))
 
     def publish(self, message: chat.Message) -> None:
-        # SOLUTION: rooms
+        # ANCHOR: exercise-rooms-publish
         room = self.rooms[message.room]
-        # STARTER:
-        #| room = self.room
+        # ANCHOR_END: exercise-rooms-publish
         room.messages.append(message)
-        # SOLUTION: slow-line
+        # ANCHOR: exercise-slow-line-publish
         self.serve(message.room)
-        # STARTER:
-        #| # SOLUTION: broadcast
-        #| for connection in room.readers:
-        #|     self.send(connection, message)
-        #| # STARTER:
-        #| #| # The message is durable now, but nobody has been sent it.
+        # ANCHOR_END: exercise-slow-line-publish
 
     def on_read(self, request: chat.Request, read: chat.Read) -> None:
-        # SOLUTION: rooms
+        # ANCHOR: exercise-rooms-on_read
         self.reply(request, self.page(self.rooms[read.room].messages, read))
-        # STARTER:
-        #| self.reply(request, self.page(self.room.messages, read))
+        # ANCHOR_END: exercise-rooms-on_read
 
     def on_leave(self, request: chat.Request, leave: chat.Leave) -> None:
         self.remove(request.connection, leave.room)
         self.reply(request, chat.Left(leave.room))
 
-    # SOLUTION: rooms
+    # ANCHOR: exercise-rooms-on_closed
+    # ANCHOR: on_closed-to-remove
     def on_closed(self, connection: chat.Connection) -> None:
         self.slow.discard(connection)
         for name in self.rooms:
@@ -152,24 +133,13 @@ class Chat(chat.Node):
     def remove(self, connection: chat.Connection, name: str) -> None:
         if self.rooms[name].readers.pop(connection, None) is not None:
             self.presence_changed(name)
+    # ANCHOR_END: on_closed-to-remove
 
     def presence_changed(self, name: str) -> None:
         for reader in self.rooms[name].readers.values():
             reader.has_presence = False
         self.serve(name)
-    # STARTER:
-    #| def on_closed(self, connection: chat.Connection) -> None:
-    #|     self.slow.discard(connection)
-    #|     self.remove(connection, "darkroom")
-    #|
-    #| def remove(self, connection: chat.Connection, name: str) -> None:
-    #|     if self.room.readers.pop(connection, None) is not None:
-    #|         self.presence_changed(name)
-    #|
-    #| def presence_changed(self, name: str) -> None:
-    #|     for reader in self.room.readers.values():
-    #|         reader.has_presence = False
-    #|     self.serve(name)
+    # ANCHOR_END: exercise-rooms-on_closed
 
 
 if __name__ == "__main__":

@@ -1,15 +1,14 @@
-// SOLUTION: slow-line
+// ANCHOR: exercise-slow-line-intro
 // The chat, stage 3: each connection has an offset into the room's log, and one loop delivers from there.
-// STARTER:
-//| // A chat server that stores each message and broadcasts it to the room.
+// ANCHOR_END: exercise-slow-line-intro
 import * as chat from "./chat_support.ts";
 
 /** One connection in one room. */
 type Reader = {
   name: string;
-  // SOLUTION: slow-line
+  // ANCHOR: exercise-slow-line-Reader
   next: number; // the number of the next message to send
-  // STARTER: nothing
+  // ANCHOR_END: exercise-slow-line-Reader
   hasPresence: boolean; // it was sent the current user list
 };
 
@@ -20,86 +19,79 @@ class Room {
 }
 
 class Chat extends chat.Node {
-  // SOLUTION: rooms
+  // ANCHOR: exercise-rooms-Chat
   rooms = new chat.DefaultMap<string, Room>(() => new Room());
-  // STARTER:
-  //| room = new Room();
+  // ANCHOR_END: exercise-rooms-Chat
   slow = new Set<chat.Connection>(); // their send buffers are full
 
+  // ANCHOR: onStart
   onStart(saved: chat.Message[]): void {
     for (const message of saved) {
-      // SOLUTION: rooms
+      // ANCHOR: exercise-rooms-onStart
       const room = this.rooms.get(message.room);
-      // STARTER:
-      //| const room = this.room;
+      // ANCHOR_END: exercise-rooms-onStart
       room.messages.push(message);
       room.numbers.set(message.id, message.number);
     }
   }
+  // ANCHOR_END: onStart
 
   onJoin(request: chat.Request, join: chat.Join): void {
-    // SOLUTION: rooms
+    // ANCHOR: exercise-rooms-onJoin
     const room = this.rooms.get(join.room);
-    // STARTER:
-    //| const room = this.room;
+    // ANCHOR_END: exercise-rooms-onJoin
     const last = room.messages.length;
-    // SOLUTION: slow-line
+    // ANCHOR: exercise-slow-line-onJoin
     const has = Math.min(last, join.after ?? Math.max(0, last - this.config.shownMessages));
     this.reply(request, { type: "joined", room: join.room, first: has + 1, last });
     room.readers.set(request.connection, { name: join.name, next: has + 1, hasPresence: false });
-    // STARTER:
-    //| // SOLUTION: history
-    //| const has = Math.min(last, join.after ?? Math.max(0, last - this.config.shownMessages));
-    //| this.reply(request, { type: "joined", room: join.room, first: has + 1, last });
-    //| for (const message of room.messages.slice(has)) this.send(request.connection, message);
-    //| // STARTER:
-    //| //| this.reply(request, { type: "joined", room: join.room, first: last + 1, last });
-    //| room.readers.set(request.connection, { name: join.name, hasPresence: false });
+    // ANCHOR_END: exercise-slow-line-onJoin
     this.presenceChanged(join.room);
   }
 
+  // ANCHOR: serve
   serve(name: string): void {
-    // SOLUTION: rooms
+    // ANCHOR: exercise-rooms-serve
     const room = this.rooms.get(name);
-    // STARTER:
-    //| const room = this.room;
+    // ANCHOR_END: exercise-rooms-serve
     const names = [...room.readers.values()].map((reader) => reader.name);
     const people = [...new Set(names)].sort();
     for (const [connection, reader] of room.readers) {
       if (this.slow.has(connection)) continue;
-      // SOLUTION: slow-line
+      // ANCHOR: exercise-slow-line-serve
       for (; reader.next <= room.messages.length; reader.next++) {
         this.send(connection, room.messages[reader.next - 1]);
       }
-      // STARTER: nothing
+      // ANCHOR_END: exercise-slow-line-serve
       if (!reader.hasPresence) this.send(connection, { type: "presence", room: name, people });
       reader.hasPresence = true;
     }
   }
+  // ANCHOR_END: serve
 
+  // ANCHOR: onBacklog
   onBacklog(connection: chat.Connection, full: boolean): void {
     if (full) {
       this.slow.add(connection);
     } else {
       this.slow.delete(connection);
-      // SOLUTION: rooms
+      // ANCHOR: exercise-rooms-onBacklog
       for (const name of this.rooms.keys()) this.serve(name);
-      // STARTER:
-      //| this.serve("darkroom");
+      // ANCHOR_END: exercise-rooms-onBacklog
     }
   }
+  // ANCHOR_END: onBacklog
 
   onSay(request: chat.Request, { room, id, text }: chat.Say): void {
-    // SOLUTION: rooms
+    // ANCHOR: exercise-rooms-onSay
     const { readers, numbers } = this.rooms.get(room);
-    // STARTER:
-    //| const { readers, numbers } = this.room;
+    // ANCHOR_END: exercise-rooms-onSay
     const from = readers.get(request.connection)?.name;
     if (from === undefined) {
       this.reply(request, { type: "refused", room, id, reason: "not_in_room" });
       return;
     }
-    // SOLUTION: broadcast
+    // ANCHOR: exercise-broadcast-onSay
     const number = numbers.get(id) ?? numbers.size + 1; // a retry keeps its number
     if (!numbers.has(id)) {
       numbers.set(id, number);
@@ -107,35 +99,24 @@ class Chat extends chat.Node {
       this.save(message);
       this.whenDurable(() => this.publish(message));
     }
-    // STARTER:
-    //| const number = numbers.size + 1;
-    //| numbers.set(id, number);
-    //| const message = { room, number, id, from, text, at: this.unixTime };
-    //| this.save(message);
-    //| this.whenDurable(() => this.publish(message));
+    // ANCHOR_END: exercise-broadcast-onSay
     this.whenDurable(() => this.reply(request, { type: "said", room, id, number }));
   }
 
   publish(message: chat.Message): void {
-    // SOLUTION: rooms
+    // ANCHOR: exercise-rooms-publish
     const room = this.rooms.get(message.room);
-    // STARTER:
-    //| const room = this.room;
+    // ANCHOR_END: exercise-rooms-publish
     room.messages.push(message);
-    // SOLUTION: slow-line
+    // ANCHOR: exercise-slow-line-publish
     this.serve(message.room);
-    // STARTER:
-    //| // SOLUTION: broadcast
-    //| for (const connection of room.readers.keys()) this.send(connection, message);
-    //| // STARTER:
-    //| //| // The message is durable now, but nobody has been sent it.
+    // ANCHOR_END: exercise-slow-line-publish
   }
 
   onRead(request: chat.Request, read: chat.Read): void {
-    // SOLUTION: rooms
+    // ANCHOR: exercise-rooms-onRead
     this.reply(request, this.page(this.rooms.get(read.room).messages, read));
-    // STARTER:
-    //| this.reply(request, this.page(this.room.messages, read));
+    // ANCHOR_END: exercise-rooms-onRead
   }
 
   onLeave(request: chat.Request, { room }: chat.Leave): void {
@@ -143,26 +124,25 @@ class Chat extends chat.Node {
     this.reply(request, { type: "left", room });
   }
 
+  // ANCHOR: onClosed-to-remove
   onClosed(connection: chat.Connection): void {
     this.slow.delete(connection);
-    // SOLUTION: rooms
+    // ANCHOR: exercise-rooms-onClosed
     for (const name of this.rooms.keys()) this.remove(connection, name);
-    // STARTER:
-    //| this.remove(connection, "darkroom");
+    // ANCHOR_END: exercise-rooms-onClosed
   }
 
   remove(connection: chat.Connection, name: string): void {
-    // SOLUTION: rooms
+    // ANCHOR: exercise-rooms-remove
     if (this.rooms.get(name).readers.delete(connection)) this.presenceChanged(name);
-    // STARTER:
-    //| if (this.room.readers.delete(connection)) this.presenceChanged(name);
+    // ANCHOR_END: exercise-rooms-remove
   }
+  // ANCHOR_END: onClosed-to-remove
 
   presenceChanged(name: string): void {
-    // SOLUTION: rooms
+    // ANCHOR: exercise-rooms-presenceChanged
     for (const reader of this.rooms.get(name).readers.values()) reader.hasPresence = false;
-    // STARTER:
-    //| for (const reader of this.room.readers.values()) reader.hasPresence = false;
+    // ANCHOR_END: exercise-rooms-presenceChanged
     this.serve(name);
   }
 }

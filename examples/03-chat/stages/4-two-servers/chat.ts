@@ -62,6 +62,7 @@ class Broker extends chat.Node {
     return { type: "said", room, id, number };
   }
 
+  // ANCHOR: publish
   publish(message: chat.Message): void {
     const { room, number } = message;
     this.rooms.get(room).messages.push(message);
@@ -70,6 +71,7 @@ class Broker extends chat.Node {
       this.sendToPeer(node, { type: "news", room, last: number, messages: [message] });
     }
   }
+  // ANCHOR_END: publish
 
   /** Each heartbeat repairs whatever the network has lost. */
   onReport(node: number, follows: chat.Follow[]): void {

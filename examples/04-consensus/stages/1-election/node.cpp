@@ -1,3 +1,4 @@
+// ANCHOR: all
 #include "node.hpp"
 
 #include <chrono>
@@ -55,7 +56,6 @@ void Node::on_message(core::NodeId from, const Message& message) {
   }
 }
 
-// ANCHOR: timeout
 void Node::on_timeout() {
   if (role_ == Role::leader) {
     send_heartbeats();
@@ -73,10 +73,8 @@ void Node::stand_for_election() {
     send(member.id, RequestVote{current_term_, 0, Term{}});
   }
 }
-// ANCHOR_END: timeout
 
-// ANCHOR: vote
-// SOLUTION: two-leaders
+// ANCHOR: exercise-two-leaders-see_term
 /// Whoever hears of a later term enters it as a follower, with a vote to give.
 void Node::see_term(Term term) {
   if (term <= current_term_) return;
@@ -98,18 +96,7 @@ void Node::on_request_vote(core::NodeId from, const RequestVote& request) {
   }
   send(from, Voted{current_term_, granted});
 }
-// STARTER:
-//| /// The term of a message that has arrived.
-//| void Node::see_term(Term term) {
-//|   if (term > current_term_) current_term_ = term;
-//| }
-//|
-//| /// Grants its vote to every candidate.
-//| void Node::on_request_vote(core::NodeId from, const RequestVote& request) {
-//|   see_term(request.term);
-//|   send(from, Voted{current_term_, true});
-//| }
-// ANCHOR_END: vote
+// ANCHOR_END: exercise-two-leaders-see_term
 
 void Node::on_voted(core::NodeId from, const Voted& voted) {
   see_term(voted.term);
@@ -139,12 +126,11 @@ void Node::on_append_entries(core::NodeId from, const AppendEntries& request) {
   wait_for_a_leader();
 }
 
-// ANCHOR: patience
 /// Up to twice as long by chance, so that two nodes seldom stand at the same time.
 void Node::wait_for_a_leader() {
   const std::uint64_t ms = config_.election_timeout_ms;
   deadline_ = now_ + std::chrono::milliseconds(ms + prng_.below(ms));
 }
-// ANCHOR_END: patience
 
 }  // namespace raft
+// ANCHOR_END: all

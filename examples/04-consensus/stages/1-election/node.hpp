@@ -1,3 +1,4 @@
+// ANCHOR: all
 // A node of the cluster, stage 1: who leads? The nodes vote for a leader, notice when it is gone,
 // and vote again. Sections 5.1 and 5.2 of the Raft paper; the names are the paper's.
 #pragma once
@@ -58,3 +59,4 @@ class Node {
 };
 
 }  // namespace raft
+// ANCHOR_END: all

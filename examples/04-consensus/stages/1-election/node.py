@@ -1,3 +1,4 @@
+# ANCHOR: all
 """Raft, stage 1: leader election (sections 5.1 and 5.2 of the paper). There is no log yet.
 
 raft_support.py defines the messages, calls the on_* handlers, and provides the timer and the network.
@@ -36,7 +37,7 @@ class Node(raft.Server):
         self.on_request_vote_reply(self.id, RequestVoteReply(self.current_term, vote_granted=True))
 
     def observe_term(self, term: int) -> None:
-        # SOLUTION: two-leaders
+        # ANCHOR: exercise-two-leaders-observe_term
         if term <= self.current_term:
             return
         if self.role == "leader":
@@ -45,19 +46,17 @@ class Node(raft.Server):
         self.voted_for = None
         self.votes.clear()
         self.current_term = term
-        # STARTER:
-        #| self.current_term = max(self.current_term, term)
+        # ANCHOR_END: exercise-two-leaders-observe_term
 
     def on_request_vote(self, sender: int, request: RequestVote) -> None:
         self.observe_term(request.term)
-        # SOLUTION: two-leaders
+        # ANCHOR: exercise-two-leaders-on_request_vote
         granted = request.term == self.current_term and self.voted_for in (None, sender)
         if granted:
             self.voted_for = sender
             self.reset_election_timer()
         self.send(sender, RequestVoteReply(self.current_term, granted))
-        # STARTER:
-        #| self.send(sender, RequestVoteReply(self.current_term, vote_granted=True))
+        # ANCHOR_END: exercise-two-leaders-on_request_vote
 
     def on_request_vote_reply(self, sender: int, reply: RequestVoteReply) -> None:
         self.observe_term(reply.term)
@@ -90,3 +89,4 @@ class Node(raft.Server):
 
 if __name__ == "__main__":
     raft.serve(Node)
+# ANCHOR_END: all

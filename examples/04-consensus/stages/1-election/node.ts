@@ -1,3 +1,4 @@
+// ANCHOR: all
 // Raft, stage 1: leader election (sections 5.1 and 5.2 of the paper). There is no log yet.
 //
 // raft_support.ts defines the messages, calls the on* handlers, and provides the timer and the network.
@@ -32,29 +33,26 @@ export class Node extends raft.Server {
   }
 
   observeTerm(term: number): void {
-    // SOLUTION: two-leaders
+    // ANCHOR: exercise-two-leaders-observeTerm
     if (term <= this.currentTerm) return;
     if (this.role === "leader") this.resetElectionTimer();
     this.role = "follower";
     this.votedFor = null;
     this.votes.clear();
     this.currentTerm = term;
-    // STARTER:
-    //| this.currentTerm = Math.max(this.currentTerm, term);
+    // ANCHOR_END: exercise-two-leaders-observeTerm
   }
 
   onRequestVote(sender: number, request: raft.RequestVote): void {
     this.observeTerm(request.term);
-    // SOLUTION: two-leaders
+    // ANCHOR: exercise-two-leaders-onRequestVote
     const voteGranted = request.term === this.currentTerm && (this.votedFor === null || this.votedFor === sender);
     if (voteGranted) {
       this.votedFor = sender;
       this.resetElectionTimer();
     }
     this.send(sender, { type: "RequestVoteReply", term: this.currentTerm, voteGranted });
-    // STARTER:
-    //| const term = this.currentTerm;
-    //| this.send(sender, { type: "RequestVoteReply", term, voteGranted: true });
+    // ANCHOR_END: exercise-two-leaders-onRequestVote
   }
 
   onRequestVoteReply(sender: number, reply: raft.RequestVoteReply): void {
@@ -92,3 +90,4 @@ export class Node extends raft.Server {
 }
 
 if (import.meta.main ?? true) raft.serve(Node);
+// ANCHOR_END: all

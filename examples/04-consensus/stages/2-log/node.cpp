@@ -115,14 +115,12 @@ void Node::on_request_vote(core::NodeId from, const RequestVote& request) {
   send(from, Voted{current_term_, granted});
 }
 
-// ANCHOR: complete
 /// The election restriction (section 5.4.1): the later last term wins, then the longer log.
 bool Node::is_log_up_to_date(const RequestVote& candidate) const {
   const Term last_term = log_.back().term;
   if (candidate.last_log_term != last_term) return candidate.last_log_term > last_term;
   return candidate.last_log_index >= last_index();
 }
-// ANCHOR_END: complete
 
 /// A new leader begins with an entry of its own: see advance_commit().
 void Node::on_voted(core::NodeId from, const Voted& voted) {
@@ -166,7 +164,6 @@ void Node::send_entries(core::NodeId to) {
   send(to, request);
 }
 
-// ANCHOR: append
 void Node::on_append_entries(core::NodeId from, const AppendEntries& request) {
   see_term(request.term);
   if (request.term < current_term_) return send(from, Stale{current_term_});
@@ -190,7 +187,6 @@ void Node::put(Index index, const Entry& entry) {
   log_.resize(index);
   log_.push_back(entry);
 }
-// ANCHOR_END: append
 
 void Node::on_appended(core::NodeId from, const Appended& appended) {
   see_term(appended.term);
@@ -221,8 +217,7 @@ bool Node::majority_has(Index index) const {
   return static_cast<std::size_t>(count) > config_.members.size() / 2;
 }
 
-// ANCHOR: commit
-// SOLUTION: lost-change
+// ANCHOR: exercise-lost-change-advance_commit
 /// What a majority has is committed, and all that stands before it. But only an entry of this term
 /// counts: one of an older term may still be overwritten (Figure 8 of the paper).
 void Node::advance_commit() {
@@ -230,12 +225,8 @@ void Node::advance_commit() {
   while (index > commit_index_ && !majority_has(index)) --index;
   if (log_[index].term == current_term_) commit(index);
 }
-// STARTER:
-//| /// The leader has it, so it's done.
-//| void Node::advance_commit() { commit(last_index()); }
-// ANCHOR_END: commit
+// ANCHOR_END: exercise-lost-change-advance_commit
 
-// ANCHOR: apply
 void Node::commit(Index index) {
   while (commit_index_ < index) {
     ++commit_index_;
@@ -249,7 +240,6 @@ void Node::commit(Index index) {
     waiting_.erase(client);
   }
 }
-// ANCHOR_END: apply
 
 void Node::answer(const Waiting& client, const Result& result) {
   replies_.push_back({client.session, client.request, result});

@@ -24,7 +24,6 @@ void Node::step(const core::Now& now, const core::Input<Protocol>& input, Ready&
   deliver(ready);
 }
 
-// ANCHOR: disk
 /// What the step has changed goes to the disk, and what it says waits for that. What a node tells
 /// itself waits, too: so it counts its own vote, and its own copy, when they are written.
 void Node::deliver(Ready& ready) {
@@ -40,7 +39,6 @@ void Node::deliver(Ready& ready) {
   ready.replies.insert(ready.replies.end(), replies_.begin(), replies_.end());
   replies_.clear();
 }
-// ANCHOR_END: disk
 
 void Node::on_start(const core::Start<Protocol>& start, Ready& ready) {
   journal_.start(start.recovered);

@@ -22,6 +22,7 @@ struct Spread {
   LAB_FIELDS(Spread, tags)
 };
 
+// ANCHOR: Phone
 class Phone : public lab::Node {
  public:
   using Requests = std::variant<Broadcast, Read>;
@@ -62,5 +63,6 @@ class Phone : public lab::Node {
 
   Tags tags_;
 };
+// ANCHOR_END: Phone
 
 void lab::define(Protocol& protocol) { protocol.add<Phone>(); }

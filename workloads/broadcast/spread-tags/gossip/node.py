@@ -30,6 +30,7 @@ class Spread:
     tags: set[int]
 
 
+# ANCHOR: Phone
 class Phone(Node):
     def on_start(self) -> None:
         self.tags = self.load("tags", set[int], set[int]())
@@ -58,6 +59,7 @@ class Phone(Node):
         if not tags <= self.tags:
             self.tags |= tags
             self.save("tags", self.tags)
+# ANCHOR_END: Phone
 
 
 run(Phone)

@@ -5,6 +5,7 @@ type Request = { type: "broadcast"; message: number } | { type: "read" };
 type Reply = { type: "broadcast_ok" } | { type: "read_ok"; messages: number[] };
 type Message = { type: "spread"; tags: number[] };
 
+// ANCHOR: Phone
 class Phone extends Node<Request, Message, Reply> {
   tags: number[] = [];
 
@@ -42,5 +43,6 @@ class Phone extends Node<Request, Message, Reply> {
     if (unseen.length > 0) this.save("tags", this.tags);
   }
 }
+// ANCHOR_END: Phone
 
 run(Phone);

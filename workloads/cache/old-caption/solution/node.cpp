@@ -3,15 +3,15 @@
 
 constexpr const char* cache = "n3";
 constexpr const char* database = "n4";
-// SOLUTION: old-caption
+// ANCHOR: exercise-old-caption-ttl_ms
 constexpr int ttl_ms = 2000;
 constexpr int max_lease = 2'000'000'000;
-// STARTER: nothing
-// SOLUTION: stampede
+// ANCHOR_END: exercise-old-caption-ttl_ms
+// ANCHOR: exercise-stampede-lease_ms
 constexpr int lease_ms = 600;
 constexpr int retry_ms = 50;
 constexpr int max_attempts = 20;  // by then the client has given up
-// STARTER: nothing
+// ANCHOR_END: exercise-stampede-lease_ms
 
 // Between a client and a web server.
 struct Read {
@@ -34,11 +34,10 @@ struct WriteOk {
 // Between a web server and the database, which is given.
 struct Context {  // yours to change: the database returns it as it came
   lab::Caller caller;
-  // SOLUTION: old-caption
+  // ANCHOR: exercise-old-caption-Context
   std::int64_t lease = 0;
   LAB_FIELDS(Context, caller, lease)
-  // STARTER:
-  //| LAB_FIELDS(Context, caller)
+  // ANCHOR_END: exercise-old-caption-Context
 };
 struct Select {
   std::string key;
@@ -70,18 +69,17 @@ struct Updated {
 struct Get {
   std::string key;
   lab::Caller caller;
-  // SOLUTION: stampede
+  // ANCHOR: exercise-stampede-Get
   int attempt = 1;
   LAB_FIELDS(Get, key, caller, attempt)
-  // STARTER:
-  //| LAB_FIELDS(Get, key, caller)
+  // ANCHOR_END: exercise-stampede-Get
 };
-// SOLUTION: stampede
+// ANCHOR: exercise-stampede-Wait
 struct Wait {
   Get get;
   LAB_FIELDS(Wait, get)
 };
-// STARTER: nothing
+// ANCHOR_END: exercise-stampede-Wait
 struct Hit {
   int value = 0;
   lab::Caller caller;
@@ -90,20 +88,18 @@ struct Hit {
 struct Miss {
   std::string key;
   lab::Caller caller;
-  // SOLUTION: old-caption
+  // ANCHOR: exercise-old-caption-Miss
   std::int64_t lease = 0;
   LAB_FIELDS(Miss, key, caller, lease)
-  // STARTER:
-  //| LAB_FIELDS(Miss, key, caller)
+  // ANCHOR_END: exercise-old-caption-Miss
 };
 struct Fill {
   std::string key;
   int value = 0;
-  // SOLUTION: old-caption
+  // ANCHOR: exercise-old-caption-Fill
   std::int64_t lease = 0;
   LAB_FIELDS(Fill, key, value, lease)
-  // STARTER:
-  //| LAB_FIELDS(Fill, key, value)
+  // ANCHOR_END: exercise-old-caption-Fill
 };
 struct Invalidate {
   std::string key;
@@ -118,10 +114,9 @@ struct Invalidated {
 class Web : public lab::Node {
  public:
   using Requests = std::variant<Read, Write>;
-  // SOLUTION: stampede
+  // ANCHOR: exercise-stampede-Web
   using Messages = std::variant<Hit, Miss, Row, Updated, Invalidated, Wait>;
-  // STARTER:
-  //| using Messages = std::variant<Hit, Miss, Row, Updated, Invalidated>;
+  // ANCHOR_END: exercise-stampede-Web
 
   void on_request(const lab::Caller& caller, const Read& read) {
     send(cache, Get{read.key, caller});
@@ -130,17 +125,15 @@ class Web : public lab::Node {
     reply(hit.caller, ReadOk{hit.value});
   }
   void on_message(const std::string& /*sender*/, const Miss& miss) {
-    // SOLUTION: old-caption
+    // ANCHOR: exercise-old-caption-on_message
     // The lease travels with the select, so a row cannot be paired with a later lease.
     send(database, Select{miss.key, Context{miss.caller, miss.lease}});
-    // STARTER:
-    //| send(database, Select{miss.key, Context{miss.caller}});
+    // ANCHOR_END: exercise-old-caption-on_message
   }
   void on_message(const std::string& /*sender*/, const Row& row) {
-    // SOLUTION: old-caption
+    // ANCHOR: exercise-old-caption-on_message_2
     send(cache, Fill{row.key, row.value, row.context.lease});
-    // STARTER:
-    //| send(cache, Fill{row.key, row.value});
+    // ANCHOR_END: exercise-old-caption-on_message_2
     reply(row.context.caller, ReadOk{row.value});
   }
 
@@ -153,7 +146,7 @@ class Web : public lab::Node {
   void on_message(const std::string& /*sender*/, const Invalidated& invalidated) {
     reply(invalidated.caller, WriteOk{});
   }
-  // SOLUTION: stampede
+  // ANCHOR: exercise-stampede-on_message
 
   void on_message(const std::string& /*sender*/, const Wait& wait) { retry_later(wait.get); }
   void on_timer(const std::string& /*name*/) override {
@@ -162,15 +155,17 @@ class Web : public lab::Node {
   }
 
  private:
+  // ANCHOR: retry_later
   void retry_later(const Get& get) {
     if (get.attempt == max_attempts) return;
     if (waiting_.empty()) set_timer("retry", retry_ms);
     // One entry for each read, or duplicated messages would multiply with every attempt.
     waiting_[get.caller] = Get{get.key, get.caller, get.attempt + 1};
   }
+  // ANCHOR_END: retry_later
 
   std::map<lab::Caller, Get> waiting_;
-  // STARTER: nothing
+  // ANCHOR_END: exercise-stampede-on_message
 };
 
 class Cache : public lab::Node {
@@ -183,50 +178,46 @@ class Cache : public lab::Node {
     forget(invalidate.key);
     send(sender, Invalidated{invalidate.caller});
   }
-  // SOLUTION: old-caption
+  // ANCHOR: exercise-old-caption-on_timer
   void on_timer(const std::string& key) override { forget(key); }
-  // STARTER: nothing
+  // ANCHOR_END: exercise-old-caption-on_timer
 
   lab::Json view() const override { return lab::Json::object({{"values", lab::to_json(values_)}}); }
 
  private:
+  // ANCHOR: look_up
   void look_up(const std::string& sender, const Get& get) {
     if (values_.contains(get.key)) return send(sender, Hit{values_[get.key], get.caller});
-    // SOLUTION: stampede
+    // ANCHOR: exercise-stampede-look_up
     if (leases_.contains(get.key)) return send(sender, Wait{get});
     leases_[get.key] = random(1, max_lease);
     set_timer(get.key, lease_ms);  // the holder may never come back
     send(sender, Miss{get.key, get.caller, leases_[get.key]});
-    // STARTER:
-    //| // SOLUTION: old-caption
-    //| // A counter would repeat after a crash.
-    //| if (!leases_.contains(get.key)) leases_[get.key] = random(1, max_lease);
-    //| send(sender, Miss{get.key, get.caller, leases_[get.key]});
-    //| // STARTER:
-    //| //| send(sender, Miss{get.key, get.caller});
+    // ANCHOR_END: exercise-stampede-look_up
   }
+  // ANCHOR_END: look_up
 
   void store(const Fill& fill) {
-    // SOLUTION: old-caption
+    // ANCHOR: exercise-old-caption-store
     if (!leases_.contains(fill.key) || leases_[fill.key] != fill.lease) return;
     leases_.erase(fill.key);
     set_timer(fill.key, ttl_ms);  // an invalidation may never arrive
-    // STARTER: nothing
+    // ANCHOR_END: exercise-old-caption-store
     values_[fill.key] = fill.value;
   }
 
   void forget(const std::string& key) {
     values_.erase(key);
-    // SOLUTION: old-caption
+    // ANCHOR: exercise-old-caption-forget
     leases_.erase(key);
     cancel_timer(key);
-    // STARTER: nothing
+    // ANCHOR_END: exercise-old-caption-forget
   }
 
   std::map<std::string, int> values_;
-  // SOLUTION: old-caption
+  // ANCHOR: exercise-old-caption-Cache
   std::map<std::string, std::int64_t> leases_;  // of the keys that are being filled
-  // STARTER: nothing
+  // ANCHOR_END: exercise-old-caption-Cache
 };
 
 void lab::define(Protocol& protocol) {

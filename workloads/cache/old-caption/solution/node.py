@@ -6,15 +6,15 @@ from node_support import Caller, Node, run
 
 CACHE = "n3"
 DATABASE = "n4"
-# SOLUTION: old-caption
+# ANCHOR: exercise-old-caption-TTL_MS
 TTL_MS = 2000
 MAX_LEASE = 2_000_000_000
-# STARTER: nothing
-# SOLUTION: stampede
+# ANCHOR_END: exercise-old-caption-TTL_MS
+# ANCHOR: exercise-stampede-LEASE_MS
 LEASE_MS = 600
 RETRY_MS = 50
 MAX_ATTEMPTS = 20  # by then the client has given up
-# STARTER: nothing
+# ANCHOR_END: exercise-stampede-LEASE_MS
 
 # Between a client and a web server.
 
@@ -39,9 +39,9 @@ class WriteOk: ...
 @dataclass
 class Context:  # yours to change: the database returns it as it came
     caller: Caller
-    # SOLUTION: old-caption
+    # ANCHOR: exercise-old-caption-Context
     lease: int = 0
-    # STARTER: nothing
+    # ANCHOR_END: exercise-old-caption-Context
 
 @dataclass
 class Select:
@@ -74,13 +74,13 @@ class Updated:
 class Get:
     key: str
     caller: Caller
-    # SOLUTION: stampede
+    # ANCHOR: exercise-stampede-Get
     attempt: int = 1
 
 @dataclass
 class Wait:
     get: Get
-    # STARTER: nothing
+    # ANCHOR_END: exercise-stampede-Get
 
 @dataclass
 class Hit:
@@ -91,17 +91,17 @@ class Hit:
 class Miss:
     key: str
     caller: Caller
-    # SOLUTION: old-caption
+    # ANCHOR: exercise-old-caption-Miss
     lease: int
-    # STARTER: nothing
+    # ANCHOR_END: exercise-old-caption-Miss
 
 @dataclass
 class Fill:
     key: str
     value: int
-    # SOLUTION: old-caption
+    # ANCHOR: exercise-old-caption-Fill
     lease: int
-    # STARTER: nothing
+    # ANCHOR_END: exercise-old-caption-Fill
 
 @dataclass
 class Invalidate:
@@ -114,11 +114,11 @@ class Invalidated:
 
 
 class Web(Node):
-    # SOLUTION: stampede
+    # ANCHOR: exercise-stampede-on_start
     def on_start(self) -> None:
         self.waiting: dict[Caller, Get] = {}
 
-    # STARTER: nothing
+    # ANCHOR_END: exercise-stampede-on_start
     def on_request(self, caller: Caller, request: Read | Write) -> None:
         if isinstance(request, Read):
             self.send(CACHE, Get(request.key, caller))
@@ -129,27 +129,23 @@ class Web(Node):
         match message:
             case Hit():
                 self.reply(message.caller, ReadOk(message.value))
-            # SOLUTION: old-caption
+            # ANCHOR: exercise-old-caption-on_message
             case Miss():
                 # The lease travels with the select, so a row cannot be paired with a later lease.
                 self.send(DATABASE, Select(message.key, Context(message.caller, message.lease)))
             case Row():
                 self.send(CACHE, Fill(message.key, message.value, message.context.lease))
                 self.reply(message.context.caller, ReadOk(message.value))
-            # STARTER:
-            #| case Miss():
-            #|     self.send(DATABASE, Select(message.key, Context(message.caller)))
-            #| case Row():
-            #|     self.send(CACHE, Fill(message.key, message.value))
-            #|     self.reply(message.context.caller, ReadOk(message.value))
+            # ANCHOR_END: exercise-old-caption-on_message
             case Updated():
                 self.send(CACHE, Invalidate(message.key, message.context.caller))
             case Invalidated():
                 self.reply(message.caller, WriteOk())
-    # SOLUTION: stampede
+    # ANCHOR: exercise-stampede-Web
             case Wait():
                 self.retry_later(message.get)
 
+    # ANCHOR: retry_later
     def retry_later(self, get: Get) -> None:
         if get.attempt == MAX_ATTEMPTS:
             return
@@ -157,20 +153,21 @@ class Web(Node):
             self.set_timer("retry", RETRY_MS)
         # One entry for each read, or duplicated messages would multiply with every attempt.
         self.waiting[get.caller] = Get(get.key, get.caller, get.attempt + 1)
+    # ANCHOR_END: retry_later
 
     def on_timer(self, name: str) -> None:
         for get in self.waiting.values():
             self.send(CACHE, get)
         self.waiting = {}
-    # STARTER: nothing
+    # ANCHOR_END: exercise-stampede-Web
 
 
 class Cache(Node):
     def on_start(self) -> None:
         self.values: dict[str, int] = {}
-        # SOLUTION: old-caption
+        # ANCHOR: exercise-old-caption-on_start
         self.leases: dict[str, int] = {}  # of the keys that are being filled
-        # STARTER: nothing
+        # ANCHOR_END: exercise-old-caption-on_start
 
     def on_message(self, sender: str, message: object) -> None:
         match message:
@@ -182,41 +179,37 @@ class Cache(Node):
                 self.forget(message.key)
                 self.send(sender, Invalidated(message.caller))
 
+    # ANCHOR: look_up
     def look_up(self, sender: str, get: Get) -> None:
         if get.key in self.values:
             return self.send(sender, Hit(self.values[get.key], get.caller))
-        # SOLUTION: stampede
+        # ANCHOR: exercise-stampede-look_up
         if get.key in self.leases:
             return self.send(sender, Wait(get))
         self.leases[get.key] = self.random(1, MAX_LEASE)
         self.set_timer(get.key, LEASE_MS)  # the holder may never come back
         self.send(sender, Miss(get.key, get.caller, self.leases[get.key]))
-        # STARTER:
-        #| # SOLUTION: old-caption
-        #| if get.key not in self.leases:
-        #|     self.leases[get.key] = self.random(1, MAX_LEASE)  # a counter would repeat after a crash
-        #| self.send(sender, Miss(get.key, get.caller, self.leases[get.key]))
-        #| # STARTER:
-        #| #| self.send(sender, Miss(get.key, get.caller))
+        # ANCHOR_END: exercise-stampede-look_up
+    # ANCHOR_END: look_up
 
     def store(self, fill: Fill) -> None:
-        # SOLUTION: old-caption
+        # ANCHOR: exercise-old-caption-store
         if self.leases.get(fill.key) != fill.lease:
             return
         del self.leases[fill.key]
         self.set_timer(fill.key, TTL_MS)  # an invalidation may never arrive
-        # STARTER: nothing
+        # ANCHOR_END: exercise-old-caption-store
         self.values[fill.key] = fill.value
 
     def forget(self, key: str) -> None:
         self.values.pop(key, None)
-    # SOLUTION: old-caption
+    # ANCHOR: exercise-old-caption-Cache
         self.leases.pop(key, None)
         self.cancel_timer(key)
 
     def on_timer(self, name: str) -> None:
         self.forget(name)  # each timer is named after its key
-    # STARTER: nothing
+    # ANCHOR_END: exercise-old-caption-Cache
 
 
 run({"web": Web, "cache": Cache})

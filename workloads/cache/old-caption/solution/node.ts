@@ -3,56 +3,51 @@ import { type Caller, Node, run } from "./node_support.ts";
 
 const CACHE = "n3";
 const DATABASE = "n4";
-// SOLUTION: old-caption
+// ANCHOR: exercise-old-caption-TTL_MS
 const TTL_MS = 2000;
 const MAX_LEASE = 2_000_000_000;
-// STARTER: nothing
-// SOLUTION: stampede
+// ANCHOR_END: exercise-old-caption-TTL_MS
+// ANCHOR: exercise-stampede-LEASE_MS
 const LEASE_MS = 600;
 const RETRY_MS = 50;
 const MAX_ATTEMPTS = 20; // by then the client has given up
-// STARTER: nothing
+// ANCHOR_END: exercise-stampede-LEASE_MS
 
 // Between a client and a web server.
 type Request = { type: "read"; key: string } | { type: "write"; key: string; value: number };
 type Reply = { type: "read_ok"; value: number } | { type: "write_ok" };
 
 // Between a web server and the database, which is given. It returns the context as it came, so that is yours to change.
-// SOLUTION: old-caption
+// ANCHOR: exercise-old-caption-Context
 type Context = { caller: Caller; lease?: number };
-// STARTER:
-//| type Context = { caller: Caller };
+// ANCHOR_END: exercise-old-caption-Context
 type Select = { type: "select"; key: string; context: Context };
 type Row = { type: "row"; key: string; value: number; version: number; context: Context };
 type Update = { type: "update"; key: string; value: number; context: Context };
 type Updated = { type: "updated"; key: string; value: number; version: number; context: Context };
 
 // Between a web server and the cache. These are yours to change.
-// SOLUTION: stampede
+// ANCHOR: exercise-stampede-Get
 type Get = { type: "get"; key: string; caller: Caller; attempt?: number };
 type Wait = { type: "wait"; get: Get };
-// STARTER:
-//| type Get = { type: "get"; key: string; caller: Caller };
+// ANCHOR_END: exercise-stampede-Get
 type Hit = { type: "hit"; value: number; caller: Caller };
-// SOLUTION: old-caption
+// ANCHOR: exercise-old-caption-Miss
 type Miss = { type: "miss"; key: string; caller: Caller; lease: number };
 type Fill = { type: "fill"; key: string; value: number; lease?: number };
-// STARTER:
-//| type Miss = { type: "miss"; key: string; caller: Caller };
-//| type Fill = { type: "fill"; key: string; value: number };
+// ANCHOR_END: exercise-old-caption-Miss
 type Invalidate = { type: "invalidate"; key: string; caller: Caller };
 type Invalidated = { type: "invalidated"; caller: Caller };
 
-// SOLUTION: stampede
+// ANCHOR: exercise-stampede-Message
 type Message = Select | Row | Update | Updated | Get | Hit | Miss | Fill | Invalidate | Invalidated | Wait;
-// STARTER:
-//| type Message = Select | Row | Update | Updated | Get | Hit | Miss | Fill | Invalidate | Invalidated;
+// ANCHOR_END: exercise-stampede-Message
 
 class Web extends Node<Request, Message, Reply> {
-  // SOLUTION: stampede
+  // ANCHOR: exercise-stampede-Web
   waiting: Record<string, Get> = {};
 
-  // STARTER: nothing
+  // ANCHOR_END: exercise-stampede-Web
   onRequest(caller: Caller, request: Request): void {
     if (request.type === "read") {
       this.send(CACHE, { type: "get", key: request.key, caller });
@@ -67,19 +62,17 @@ class Web extends Node<Request, Message, Reply> {
         this.reply(message.caller, { type: "read_ok", value: message.value });
         break;
       case "miss": {
-        // SOLUTION: old-caption
+        // ANCHOR: exercise-old-caption-onMessage
         // The lease travels with the select, so a row cannot be paired with a later lease.
         const context = { caller: message.caller, lease: message.lease };
-        // STARTER:
-        //| const context = { caller: message.caller };
+        // ANCHOR_END: exercise-old-caption-onMessage
         this.send(DATABASE, { type: "select", key: message.key, context });
         break;
       }
       case "row":
-        // SOLUTION: old-caption
+        // ANCHOR: exercise-old-caption-onMessage_2
         this.send(CACHE, { type: "fill", key: message.key, value: message.value, lease: message.context.lease });
-        // STARTER:
-        //| this.send(CACHE, { type: "fill", key: message.key, value: message.value });
+        // ANCHOR_END: exercise-old-caption-onMessage_2
         this.reply(message.context.caller, { type: "read_ok", value: message.value });
         break;
       case "updated":
@@ -88,15 +81,16 @@ class Web extends Node<Request, Message, Reply> {
       case "invalidated":
         this.reply(message.caller, { type: "write_ok" });
         break;
-      // SOLUTION: stampede
+      // ANCHOR: exercise-stampede-onMessage
       case "wait":
         this.retryLater(message.get);
         break;
-      // STARTER: nothing
+      // ANCHOR_END: exercise-stampede-onMessage
     }
   }
-  // SOLUTION: stampede
+  // ANCHOR: exercise-stampede-retryLater
 
+  // ANCHOR: retryLater
   retryLater(get: Get): void {
     const attempt = get.attempt ?? 1;
     if (attempt === MAX_ATTEMPTS) return;
@@ -104,19 +98,20 @@ class Web extends Node<Request, Message, Reply> {
     // One entry for each read, or duplicated messages would multiply with every attempt.
     this.waiting[`${get.caller.client} ${get.caller.id}`] = { ...get, attempt: attempt + 1 };
   }
+  // ANCHOR_END: retryLater
 
   onTimer(): void {
     for (const get of Object.values(this.waiting)) this.send(CACHE, get);
     this.waiting = {};
   }
-  // STARTER: nothing
+  // ANCHOR_END: exercise-stampede-retryLater
 }
 
 class Cache extends Node<Request, Message, Reply> {
   values: Record<string, number> = {};
-  // SOLUTION: old-caption
+  // ANCHOR: exercise-old-caption-Cache
   leases: Record<string, number> = {}; // of the keys that are being filled
-  // STARTER: nothing
+  // ANCHOR_END: exercise-old-caption-Cache
 
   onMessage(sender: string, message: Message): void {
     switch (message.type) {
@@ -133,13 +128,14 @@ class Cache extends Node<Request, Message, Reply> {
     }
   }
 
+  // ANCHOR: lookUp
   lookUp(sender: string, get: Get): void {
     const { key, caller } = get;
     if (key in this.values) {
       this.send(sender, { type: "hit", value: this.values[key], caller });
       return;
     }
-    // SOLUTION: stampede
+    // ANCHOR: exercise-stampede-lookUp
     if (key in this.leases) {
       this.send(sender, { type: "wait", get });
       return;
@@ -147,36 +143,32 @@ class Cache extends Node<Request, Message, Reply> {
     this.leases[key] = this.random(1, MAX_LEASE);
     this.setTimer(key, LEASE_MS); // the holder may never come back
     this.send(sender, { type: "miss", key, caller, lease: this.leases[key] });
-    // STARTER:
-    //| // SOLUTION: old-caption
-    //| this.leases[key] ??= this.random(1, MAX_LEASE); // a counter would repeat after a crash
-    //| this.send(sender, { type: "miss", key, caller, lease: this.leases[key] });
-    //| // STARTER:
-    //| //| this.send(sender, { type: "miss", key, caller });
+    // ANCHOR_END: exercise-stampede-lookUp
   }
+  // ANCHOR_END: lookUp
 
   store(fill: Fill): void {
-    // SOLUTION: old-caption
+    // ANCHOR: exercise-old-caption-store
     if (this.leases[fill.key] !== fill.lease) return;
     delete this.leases[fill.key];
     this.setTimer(fill.key, TTL_MS); // an invalidation may never arrive
-    // STARTER: nothing
+    // ANCHOR_END: exercise-old-caption-store
     this.values[fill.key] = fill.value;
   }
 
   forget(key: string): void {
     delete this.values[key];
-    // SOLUTION: old-caption
+    // ANCHOR: exercise-old-caption-forget
     delete this.leases[key];
     this.cancelTimer(key);
-    // STARTER: nothing
+    // ANCHOR_END: exercise-old-caption-forget
   }
-  // SOLUTION: old-caption
+  // ANCHOR: exercise-old-caption-onTimer
 
   onTimer(key: string): void {
     this.forget(key);
   }
-  // STARTER: nothing
+  // ANCHOR_END: exercise-old-caption-onTimer
 }
 
 run({ web: Web, cache: Cache });

@@ -23,6 +23,7 @@ struct State {
   LAB_FIELDS(State, time, node, caption)
 };
 
+// ANCHOR: Phone
 class Phone : public lab::Node {
  public:
   using Requests = std::variant<Edit, Read>;
@@ -43,10 +44,9 @@ class Phone : public lab::Node {
   }
 
   void on_request(const lab::Caller& caller, const Edit& edit) {
-    // SOLUTION: lost-edit
+    // ANCHOR: exercise-lost-edit-on_request
     on_message(id, State{state_.time + 1, id, edit.caption});
-    // STARTER:
-    //| on_message(id, State{wall_clock(), id, edit.caption});
+    // ANCHOR_END: exercise-lost-edit-on_request
     reply(caller, EditOk{});
   }
 
@@ -64,5 +64,6 @@ class Phone : public lab::Node {
 
   State state_;
 };
+// ANCHOR_END: Phone
 
 void lab::define(Protocol& protocol) { protocol.add<Phone>(); }

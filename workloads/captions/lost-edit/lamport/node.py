@@ -32,6 +32,7 @@ class State:
     caption: str = ""
 
 
+# ANCHOR: Phone
 class Phone(Node):
     def on_start(self) -> None:
         self.state = self.load("state", State, State())
@@ -44,10 +45,9 @@ class Phone(Node):
     def on_request(self, caller: Caller, request: Edit | Read) -> None:
         if isinstance(request, Read):
             return self.reply(caller, ReadOk([self.state.caption] if self.state.time else []))
-        # SOLUTION: lost-edit
+        # ANCHOR: exercise-lost-edit-on_request
         self.on_message(self.id, State(self.state.time + 1, self.id, request.caption))
-        # STARTER:
-        #| self.on_message(self.id, State(self.wall_clock(), self.id, request.caption))
+        # ANCHOR_END: exercise-lost-edit-on_request
         self.reply(caller, EditOk())
 
     def on_message(self, sender: str, theirs: State) -> None:
@@ -58,6 +58,7 @@ class Phone(Node):
         if state != self.state:
             self.state = state
             self.save("state", state)
+# ANCHOR_END: Phone
 
 
 run(Phone)

@@ -5,6 +5,7 @@ type Request = { type: "edit"; caption: string } | { type: "read" };
 type Reply = { type: "edit_ok" } | { type: "read_ok"; captions: string[] };
 type State = { type: "state"; time: number; node: string; caption: string }; // time 0: no caption yet
 
+// ANCHOR: Phone
 class Phone extends Node<Request, State, Reply> {
   state: State = { type: "state", time: 0, node: "", caption: "" };
 
@@ -23,10 +24,9 @@ class Phone extends Node<Request, State, Reply> {
       this.reply(caller, { type: "read_ok", captions: this.state.time ? [this.state.caption] : [] });
       return;
     }
-    // SOLUTION: lost-edit
+    // ANCHOR: exercise-lost-edit-onRequest
     this.onMessage(this.id, { type: "state", time: this.state.time + 1, node: this.id, caption: request.caption });
-    // STARTER:
-    //| this.onMessage(this.id, { type: "state", time: this.wallClock(), node: this.id, caption: request.caption });
+    // ANCHOR_END: exercise-lost-edit-onRequest
     this.reply(caller, { type: "edit_ok" });
   }
 
@@ -44,5 +44,6 @@ class Phone extends Node<Request, State, Reply> {
     return this.state.time ? { caption: this.state.caption, time: this.state.time, from: this.state.node } : {};
   }
 }
+// ANCHOR_END: Phone
 
 run(Phone);

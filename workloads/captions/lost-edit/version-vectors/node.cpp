@@ -25,6 +25,7 @@ struct State {
   LAB_FIELDS(State, versions)
 };
 
+// ANCHOR: is_before-to-Phone
 static bool is_before(const Vector& a, const Vector& b) {
   for (const auto& [node, count] : a) {
     if (!b.contains(node) || b.at(node) < count) return false;
@@ -87,5 +88,6 @@ class Phone : public lab::Node {
 
   State state_;
 };
+// ANCHOR_END: is_before-to-Phone
 
 void lab::define(Protocol& protocol) { protocol.add<Phone>(); }

@@ -30,10 +30,13 @@ class State:
     versions: dict[str, dict[str, int]] = field(default_factory=dict)  # each caption's version vector
 
 
+# ANCHOR: is_before
 def is_before(a: dict[str, int], b: dict[str, int]) -> bool:
     return a != b and all(count <= b.get(node, 0) for node, count in a.items())
+# ANCHOR_END: is_before
 
 
+# ANCHOR: Phone
 class Phone(Node):
     def on_start(self) -> None:
         self.state = self.load("state", State, State())
@@ -67,6 +70,7 @@ class Phone(Node):
         if state != self.state:
             self.state = state
             self.save("state", state)
+# ANCHOR_END: Phone
 
 
 run(Phone)

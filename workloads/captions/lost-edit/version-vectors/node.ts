@@ -7,6 +7,7 @@ type Vector = Record<string, number>;
 type State = { type: "state"; versions: Record<string, Vector> }; // each caption's version vector
 
 /** Whether each counter in `a` is at least as high as in `b`. A missing counter is 0. */
+// ANCHOR: covers-to-Phone
 function covers(a: Vector, b: Vector): boolean {
   return Object.keys(b).every((node) => b[node] <= (a[node] ?? 0));
 }
@@ -61,5 +62,6 @@ class Phone extends Node<Request, State, Reply> {
     return this.state.versions;
   }
 }
+// ANCHOR_END: covers-to-Phone
 
 run(Phone);

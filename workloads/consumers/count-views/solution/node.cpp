@@ -35,7 +35,7 @@ struct Records {
   std::vector<std::string> photos;
   LAB_FIELDS(Records, partition, offset, photos)
 };
-// SOLUTION: count-views
+// ANCHOR: exercise-count-views-GetOffset
 
 // Between the consumers and the store.
 struct GetOffset {
@@ -47,26 +47,7 @@ struct NextOffset {
   std::size_t offset = 0;
   LAB_FIELDS(NextOffset, partition, offset)
 };
-// STARTER:
-//| struct Commit {
-//|   int generation = 0;
-//|   std::size_t partition = 0;
-//|   std::size_t offset = 0;  // of the next record to read
-//|   LAB_FIELDS(Commit, generation, partition, offset)
-//| };
-//| struct Committed {
-//|   std::size_t partition = 0;
-//|   std::size_t offset = 0;
-//|   bool ok = false;
-//|   LAB_FIELDS(Committed, partition, offset, ok)
-//| };
-//|
-//| // Between the consumers and the store. These are yours to change.
-//| struct Added {
-//|   std::size_t partition = 0;
-//|   std::size_t next_offset = 0;
-//|   LAB_FIELDS(Added, partition, next_offset)
-//| };
+// ANCHOR_END: exercise-count-views-GetOffset
 struct Add {
   std::size_t partition = 0;
   std::size_t offset = 0;
@@ -74,6 +55,7 @@ struct Add {
   LAB_FIELDS(Add, partition, offset, photos)
 };
 
+// ANCHOR: Consumer-to-Store
 class Consumer : public lab::Node {
  public:
   void on_start() override { on_timer("heartbeat"); }
@@ -82,7 +64,7 @@ class Consumer : public lab::Node {
     set_timer("heartbeat", heartbeat_ms);
   }
 
-  // SOLUTION: count-views
+  // ANCHOR: exercise-count-views-Consumer
   using Messages = std::variant<Assignment, NextOffset, Records>;
 
   // Each assignment starts a round. If a message is lost, the next round makes up for it.
@@ -96,28 +78,7 @@ class Consumer : public lab::Node {
     if (records.photos.empty()) return;
     send(store, Add{records.partition, records.offset, records.photos});
   }
-  // STARTER:
-  //| using Messages = std::variant<Assignment, Records, Added, Committed>;
-  //|
-  //| // Each assignment starts a round: fetch, add, commit. If a message is lost, the next round
-  //| // starts over.
-  //| void on_message(const std::string& /*sender*/, const Assignment& assignment) {
-  //|   generation_ = assignment.generation;
-  //|   for (const std::size_t partition : assignment.partitions) {
-  //|     send(broker, Fetch{partition, assignment.committed[partition]});
-  //|   }
-  //| }
-  //| void on_message(const std::string& /*sender*/, const Records& records) {
-  //|   if (records.photos.empty()) return;
-  //|   send(store, Add{records.partition, records.offset, records.photos});
-  //| }
-  //| void on_message(const std::string& /*sender*/, const Added& added) {
-  //|   send(broker, Commit{generation_, added.partition, added.next_offset});
-  //| }
-  //| void on_message(const std::string& /*sender*/, const Committed&) {}
-  //|
-  //|private:
-  //| int generation_ = 0;
+  // ANCHOR_END: exercise-count-views-Consumer
 };
 
 class Store : public lab::Node {
@@ -126,13 +87,13 @@ class Store : public lab::Node {
 
   void on_start() override {
     views_ = load("views", views_);
-    // SOLUTION: count-views
+    // ANCHOR: exercise-count-views-on_start
     offsets_ = load("offsets", offsets_);
-    // STARTER: nothing
+    // ANCHOR_END: exercise-count-views-on_start
   }
   void on_request(const lab::Caller& caller, const Read&) { reply(caller, ReadOk{views_}); }
 
-  // SOLUTION: count-views
+  // ANCHOR: exercise-count-views-Store
   using Messages = std::variant<GetOffset, Add>;
 
   void on_message(const std::string& sender, const GetOffset& get) {
@@ -145,13 +106,7 @@ class Store : public lab::Node {
     offsets_[add.partition] = add.offset + add.photos.size();
     save("offsets", offsets_);
   }
-  // STARTER:
-  //| using Messages = std::variant<Add>;
-  //|
-  //| void on_message(const std::string& sender, const Add& add) {
-  //|   count(add.photos);
-  //|   send(sender, Added{add.partition, add.offset + add.photos.size()});
-  //| }
+  // ANCHOR_END: exercise-count-views-Store
 
  private:
   void count(const std::vector<std::string>& photos) {
@@ -160,11 +115,12 @@ class Store : public lab::Node {
   }
 
   std::map<std::string, int> views_;
-  // SOLUTION: count-views
+  // ANCHOR: exercise-count-views-Store_2
   // For each partition, the first record that the totals do not include.
   std::vector<std::size_t> offsets_ = {0, 0, 0};
-  // STARTER: nothing
+  // ANCHOR_END: exercise-count-views-Store_2
 };
+// ANCHOR_END: Consumer-to-Store
 
 void lab::define(Protocol& protocol) {
   protocol.add<Consumer>("consumer");

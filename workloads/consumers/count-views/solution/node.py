@@ -37,7 +37,7 @@ class Records:
     offset: int  # of the first record
     photos: list[str]
 
-# SOLUTION: count-views
+# ANCHOR: exercise-count-views-GetOffset
 # Between the consumers and the store.
 @dataclass
 class GetOffset:
@@ -48,25 +48,7 @@ class NextOffset:
     partition: int
     offset: int
 
-# STARTER:
-#| @dataclass
-#| class Commit:
-#|     generation: int
-#|     partition: int
-#|     offset: int  # of the next record to read
-#|
-#| @dataclass
-#| class Committed:
-#|     partition: int
-#|     offset: int
-#|     ok: bool
-#|
-#| # Between the consumers and the store. These are yours to change.
-#| @dataclass
-#| class Added:
-#|     partition: int
-#|     next_offset: int
-#|
+# ANCHOR_END: exercise-count-views-GetOffset
 @dataclass
 class Add:
     partition: int
@@ -74,18 +56,18 @@ class Add:
     photos: list[str]
 
 
+# ANCHOR: Consumer
 class Consumer(Node):
     def on_start(self) -> None:
-        # SOLUTION: count-views
-        # STARTER:
-        #| self.generation = 0
+        # ANCHOR: exercise-count-views-on_start
+        # ANCHOR_END: exercise-count-views-on_start
         self.on_timer("heartbeat")
 
     def on_timer(self, name: str) -> None:
         self.send(BROKER, Heartbeat())
         self.set_timer("heartbeat", HEARTBEAT_MS)
 
-    # SOLUTION: count-views
+    # ANCHOR: exercise-count-views-on_message
     # Each assignment starts a round. If a message is lost, the next round makes up for it.
     def on_message(self, sender: str, message: Assignment | NextOffset | Records) -> None:
         if isinstance(message, Assignment):
@@ -95,31 +77,23 @@ class Consumer(Node):
             self.send(BROKER, Fetch(message.partition, message.offset))
         elif message.photos:
             self.send(STORE, Add(message.partition, message.offset, message.photos))
-    # STARTER:
-    #| # Each assignment starts a round: fetch, add, commit. If a message is lost, the next round starts over.
-    #| def on_message(self, sender: str, message: Assignment | Records | Added | Committed) -> None:
-    #|     if isinstance(message, Assignment):
-    #|         self.generation = message.generation
-    #|         for partition in message.partitions:
-    #|             self.send(BROKER, Fetch(partition, message.committed[partition]))
-    #|     elif isinstance(message, Records) and message.photos:
-    #|         self.send(STORE, Add(message.partition, message.offset, message.photos))
-    #|     elif isinstance(message, Added):
-    #|         self.send(BROKER, Commit(self.generation, message.partition, message.next_offset))
+    # ANCHOR_END: exercise-count-views-on_message
+# ANCHOR_END: Consumer
 
 
+# ANCHOR: Store
 class Store(Node):
     def on_start(self) -> None:
         self.views = self.load("views", dict[str, int], dict[str, int]())
-        # SOLUTION: count-views
+        # ANCHOR: exercise-count-views-on_start_2
         # For each partition, the first record that the totals do not include.
         self.offsets = self.load("offsets", list[int], [0, 0, 0])
-        # STARTER: nothing
+        # ANCHOR_END: exercise-count-views-on_start_2
 
     def on_request(self, caller: Caller, request: Read) -> None:
         self.reply(caller, ReadOk(self.views))
 
-    # SOLUTION: count-views
+    # ANCHOR: exercise-count-views-on_message_2
     def on_message(self, sender: str, message: GetOffset | Add) -> None:
         partition = message.partition
         if isinstance(message, GetOffset):
@@ -130,15 +104,13 @@ class Store(Node):
         # One handler's saves are one transaction.
         self.offsets[partition] = message.offset + len(message.photos)
         self.save("offsets", self.offsets)
-    # STARTER:
-    #| def on_message(self, sender: str, message: Add) -> None:
-    #|     self.count(message.photos)
-    #|     self.send(sender, Added(message.partition, message.offset + len(message.photos)))
+    # ANCHOR_END: exercise-count-views-on_message_2
 
     def count(self, photos: list[str]) -> None:
         for photo in photos:
             self.views[photo] = self.views.get(photo, 0) + 1
         self.save("views", self.views)
+# ANCHOR_END: Store
 
 
 run({"store": Store, "consumer": Consumer})

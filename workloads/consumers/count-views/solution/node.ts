@@ -15,7 +15,7 @@ type Heartbeat = { type: "heartbeat" };
 type Assignment = { type: "assignment"; generation: number; partitions: number[]; committed: number[] };
 type Fetch = { type: "fetch"; partition: number; offset: number };
 type Records = { type: "records"; partition: number; offset: number; photos: string[] };
-// SOLUTION: count-views
+// ANCHOR: exercise-count-views-GetOffset
 
 // Between the consumers and the store.
 type GetOffset = { type: "get_offset"; partition: number };
@@ -23,21 +23,12 @@ type NextOffset = { type: "next_offset"; partition: number; offset: number };
 type Add = { type: "add"; partition: number; offset: number; photos: string[] };
 
 type Message = Heartbeat | Assignment | Fetch | Records | GetOffset | NextOffset | Add;
-// STARTER:
-//| type Commit = { type: "commit"; generation: number; partition: number; offset: number };
-//| type Committed = { type: "committed"; partition: number; offset: number; ok: boolean };
-//|
-//| // Between the consumers and the store. These are yours to change.
-//| type Add = { type: "add"; partition: number; offset: number; photos: string[] };
-//| type Added = { type: "added"; partition: number; nextOffset: number };
-//|
-//| type Message = Heartbeat | Assignment | Fetch | Records | Commit | Committed | Add | Added;
+// ANCHOR_END: exercise-count-views-GetOffset
 
+// ANCHOR: Consumer-to-Store
 class Consumer extends Node<Read, Message, ReadOk> {
-  // SOLUTION: count-views
-  // STARTER:
-  //| generation = 0;
-  //|
+  // ANCHOR: exercise-count-views-Consumer
+  // ANCHOR_END: exercise-count-views-Consumer
   onStart(): void {
     this.onTimer();
   }
@@ -47,7 +38,7 @@ class Consumer extends Node<Read, Message, ReadOk> {
     this.setTimer("heartbeat", HEARTBEAT_MS);
   }
 
-  // SOLUTION: count-views
+  // ANCHOR: exercise-count-views-onMessage
   // Each assignment starts a round. If a message is lost, the next round makes up for it.
   onMessage(_sender: string, message: Message): void {
     if (message.type === "assignment") {
@@ -59,36 +50,21 @@ class Consumer extends Node<Read, Message, ReadOk> {
       this.send(STORE, { type: "add", partition, offset, photos });
     }
   }
-  // STARTER:
-  //| // Each assignment starts a round: fetch, add, commit. If a message is lost, the next round starts over.
-  //| onMessage(_sender: string, message: Message): void {
-  //|   if (message.type === "assignment") {
-  //|     this.generation = message.generation;
-  //|     for (const partition of message.partitions) {
-  //|       this.send(BROKER, { type: "fetch", partition, offset: message.committed[partition] });
-  //|     }
-  //|   } else if (message.type === "records" && message.photos.length > 0) {
-  //|     const { partition, offset, photos } = message;
-  //|     this.send(STORE, { type: "add", partition, offset, photos });
-  //|   } else if (message.type === "added") {
-  //|     const { partition, nextOffset } = message;
-  //|     this.send(BROKER, { type: "commit", generation: this.generation, partition, offset: nextOffset });
-  //|   }
-  //| }
+  // ANCHOR_END: exercise-count-views-onMessage
 }
 
 class Store extends Node<Read, Message, ReadOk> {
   views = this.load<Record<string, number>>("views", {});
-  // SOLUTION: count-views
+  // ANCHOR: exercise-count-views-Store
   // For each partition, the first record that the totals do not include.
   offsets = this.load<number[]>("offsets", [0, 0, 0]);
-  // STARTER: nothing
+  // ANCHOR_END: exercise-count-views-Store
 
   onRequest(caller: Caller): void {
     this.reply(caller, { type: "read_ok", views: this.views });
   }
 
-  // SOLUTION: count-views
+  // ANCHOR: exercise-count-views-onMessage_2
   onMessage(sender: string, message: GetOffset | Add): void {
     const { partition } = message;
     if (message.type === "get_offset") {
@@ -101,16 +77,13 @@ class Store extends Node<Read, Message, ReadOk> {
     this.offsets[partition] = message.offset + message.photos.length;
     this.save("offsets", this.offsets);
   }
-  // STARTER:
-  //| onMessage(sender: string, { partition, offset, photos }: Add): void {
-  //|   this.count(photos);
-  //|   this.send(sender, { type: "added", partition, nextOffset: offset + photos.length });
-  //| }
+  // ANCHOR_END: exercise-count-views-onMessage_2
 
   count(photos: string[]): void {
     for (const photo of photos) this.views[photo] = (this.views[photo] ?? 0) + 1;
     this.save("views", this.views);
   }
 }
+// ANCHOR_END: Consumer-to-Store
 
 run({ store: Store, consumer: Consumer });

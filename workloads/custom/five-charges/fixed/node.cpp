@@ -42,15 +42,16 @@ class Billing : public lab::Node {
   }
 
  private:
+  // ANCHOR: on_balances
   void on_balances(const std::map<std::string, int>& credits) {
     for (const auto& [member, balance] : credits) {
-      // SOLUTION: five-charges
+      // ANCHOR: exercise-five-charges-on_balances
       const bool is_in_progress = std::ranges::count(std::views::values(outbox_), member) > 0;
       if (balance < low_credits && !is_in_progress) start_top_up(member);
-      // STARTER:
-      //| if (balance < low_credits) start_top_up(member);
+      // ANCHOR_END: exercise-five-charges-on_balances
     }
   }
+  // ANCHOR_END: on_balances
 
   void start_top_up(const std::string& member) {
     ++last_number_;

@@ -29,15 +29,15 @@ class Billing(Node):
             case Rejected():
                 pass  # the next poll tries again
 
+    # ANCHOR: on_balances
     def on_balances(self, credits: dict[str, int]) -> None:
         for member, balance in credits.items():
-            # SOLUTION: five-charges
+            # ANCHOR: exercise-five-charges-on_balances
             is_in_progress = member in self.outbox.values()
             if balance < LOW and not is_in_progress:
                 self.start_top_up(member)
-            # STARTER:
-            #| if balance < LOW:
-            #|     self.start_top_up(member)
+            # ANCHOR_END: exercise-five-charges-on_balances
+    # ANCHOR_END: on_balances
 
     def start_top_up(self, member: str) -> None:
         self.last_number += 1

@@ -31,15 +31,16 @@ class Billing extends Node<never, Message> {
     // After a "rejected", the next poll tries again.
   }
 
+  // ANCHOR: onBalances
   onBalances(credits: Record<string, number>): void {
     for (const [member, balance] of Object.entries(credits)) {
-      // SOLUTION: five-charges
+      // ANCHOR: exercise-five-charges-onBalances
       const isInProgress = Object.values(this.outbox).includes(member);
       if (balance < LOW && !isInProgress) this.startTopUp(member);
-      // STARTER:
-      //| if (balance < LOW) this.startTopUp(member);
+      // ANCHOR_END: exercise-five-charges-onBalances
     }
   }
+  // ANCHOR_END: onBalances
 
   startTopUp(member: string): void {
     this.lastNumber += 1;

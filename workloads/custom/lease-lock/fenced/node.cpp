@@ -32,50 +32,37 @@ struct Acquire {
   std::int64_t photo = 0;
   LAB_FIELDS(Acquire, photo)
 };
-// SOLUTION: lease-lock
+// ANCHOR: exercise-lease-lock-Granted
 struct Granted {
   std::int64_t photo = 0;
   int token = 0;
   LAB_FIELDS(Granted, photo, token)
 };
-// STARTER:
-//| struct Granted {
-//|   std::int64_t photo = 0;
-//|   LAB_FIELDS(Granted, photo)
-//| };
+// ANCHOR_END: exercise-lease-lock-Granted
 struct Denied {
   std::int64_t photo = 0;
   LAB_FIELDS(Denied, photo)
 };
-// SOLUTION: lease-lock
+// ANCHOR: exercise-lease-lock-Read
 struct Read {
   std::int64_t photo = 0;
   int token = 0;
   LAB_FIELDS(Read, photo, token)
 };
-// STARTER:
-//| struct Read {
-//|   std::int64_t photo = 0;
-//|   LAB_FIELDS(Read, photo)
-//| };
+// ANCHOR_END: exercise-lease-lock-Read
 struct Contents {
   std::int64_t photo = 0;
   Album album;
   LAB_FIELDS(Contents, photo, album)
 };
-// SOLUTION: lease-lock
+// ANCHOR: exercise-lease-lock-Write
 struct Write {
   std::int64_t photo = 0;
   Album album;
   int token = 0;
   LAB_FIELDS(Write, photo, album, token)
 };
-// STARTER:
-//| struct Write {
-//|   std::int64_t photo = 0;
-//|   Album album;
-//|   LAB_FIELDS(Write, photo, album)
-//| };
+// ANCHOR_END: exercise-lease-lock-Write
 struct Written {
   std::int64_t photo = 0;
   LAB_FIELDS(Written, photo)
@@ -87,20 +74,19 @@ class Lock : public lab::Node {
 
   void on_start() override {
     expires_ = now() + lease_ms;  // a lease from before a crash may still be running
-    // SOLUTION: lease-lock
+    // ANCHOR: exercise-lease-lock-on_start
     token_ = load("token", 0);
-    // STARTER: nothing
+    // ANCHOR_END: exercise-lease-lock-on_start
   }
 
   void on_message(const std::string& sender, const Acquire& acquire) {
     if (now() < expires_) return send(sender, Denied{acquire.photo});
     expires_ = now() + lease_ms;
     holder_ = sender;
-    // SOLUTION: lease-lock
+    // ANCHOR: exercise-lease-lock-on_message
     save("token", ++token_);
     send(sender, Granted{acquire.photo, token_});
-    // STARTER:
-    //| send(sender, Granted{acquire.photo});
+    // ANCHOR_END: exercise-lease-lock-on_message
   }
 
   lab::Json view() const override { return lab::Json::object({{"holder", holder_}}); }
@@ -108,9 +94,9 @@ class Lock : public lab::Node {
  private:
   std::int64_t expires_ = 0;
   std::string holder_;
-  // SOLUTION: lease-lock
+  // ANCHOR: exercise-lease-lock-Lock
   int token_ = 0;
-  // STARTER: nothing
+  // ANCHOR_END: exercise-lease-lock-Lock
 };
 
 class Editor : public lab::Node {
@@ -121,9 +107,9 @@ class Editor : public lab::Node {
   void on_request(const lab::Caller& caller, const Add& add) {
     caller_ = caller;
     photo_ = add.photo;
-    // SOLUTION: lease-lock
+    // ANCHOR: exercise-lease-lock-on_request
     token_ = 0;
-    // STARTER: nothing
+    // ANCHOR_END: exercise-lease-lock-on_request
     expires_ = now() + lease_ms;  // the lock server starts counting later
     cancel_timer("render");
     send(lock_node, Acquire{photo_});
@@ -134,25 +120,21 @@ class Editor : public lab::Node {
   }
 
   void on_timer(const std::string& /*name*/) override {
-    // SOLUTION: lease-lock
+    // ANCHOR: exercise-lease-lock-on_timer
     if (now() + margin_ms < expires_) send(storage_node, Write{photo_, album_, token_});
-    // STARTER:
-    //| if (now() + margin_ms < expires_) send(storage_node, Write{photo_, album_});
+    // ANCHOR_END: exercise-lease-lock-on_timer
   }
 
   lab::Json view() const override { return lab::Json::object({{"photo", photo_}}); }
 
  private:
-  // SOLUTION: lease-lock
+  // ANCHOR: exercise-lease-lock-on
   void on(const Granted& granted) {
     if (token_ != 0) return;  // a second token would not cover the first read
     token_ = granted.token;
     send(storage_node, Read{photo_, token_});
   }
-  // STARTER:
-  //| void on(const Granted&) {
-  //|   send(storage_node, Read{photo_});
-  //| }
+  // ANCHOR_END: exercise-lease-lock-on
   void on(const Denied&) { reply(caller_, lab::Error{lab::unavailable}); }
   void on(const Contents& contents) {
     album_ = contents.album;
@@ -165,11 +147,12 @@ class Editor : public lab::Node {
   std::int64_t photo_ = 0;
   std::int64_t expires_ = 0;
   Album album_;
-  // SOLUTION: lease-lock
+  // ANCHOR: exercise-lease-lock-Editor
   int token_ = 0;
-  // STARTER: nothing
+  // ANCHOR_END: exercise-lease-lock-Editor
 };
 
+// ANCHOR: Storage
 class Storage : public lab::Node {
  public:
   using Requests = std::variant<Show>;
@@ -180,16 +163,16 @@ class Storage : public lab::Node {
   void on_request(const lab::Caller& caller, const Show&) { reply(caller, Shown{album_}); }
 
   void on_message(const std::string& sender, const Read& read) {
-    // SOLUTION: lease-lock
+    // ANCHOR: exercise-lease-lock-on_message_2
     if (!admits(read.token)) return;
-    // STARTER: nothing
+    // ANCHOR_END: exercise-lease-lock-on_message_2
     send(sender, Contents{read.photo, album_});
   }
 
   void on_message(const std::string& sender, const Write& write) {
-    // SOLUTION: lease-lock
+    // ANCHOR: exercise-lease-lock-on_message_3
     if (!admits(write.token)) return;
-    // STARTER: nothing
+    // ANCHOR_END: exercise-lease-lock-on_message_3
     album_ = write.album;
     save("album", album_);
     send(sender, Written{write.photo});
@@ -198,16 +181,17 @@ class Storage : public lab::Node {
   lab::Json view() const override { return lab::Json::object({{"album", lab::to_json(album_)}}); }
 
  private:
-  // SOLUTION: lease-lock
+  // ANCHOR: exercise-lease-lock-admits
   bool admits(int token) {
     if (token < load("fence", 0)) return false;
     save("fence", token);
     return true;
   }
 
-  // STARTER: nothing
+  // ANCHOR_END: exercise-lease-lock-admits
   Album album_;
 };
+// ANCHOR_END: Storage
 
 class NoPhotoLost : public lab::Problem {
  public:

@@ -38,9 +38,9 @@ class Acquire:
 @dataclass
 class Granted:
     photo: int
-    # SOLUTION: lease-lock
+    # ANCHOR: exercise-lease-lock-Granted
     token: int
-    # STARTER: nothing
+    # ANCHOR_END: exercise-lease-lock-Granted
 
 
 @dataclass
@@ -51,9 +51,9 @@ class Denied:
 @dataclass
 class Read:
     photo: int
-    # SOLUTION: lease-lock
+    # ANCHOR: exercise-lease-lock-Read
     token: int
-    # STARTER: nothing
+    # ANCHOR_END: exercise-lease-lock-Read
 
 
 @dataclass
@@ -66,9 +66,9 @@ class Contents:
 class Write:
     photo: int
     album: list[int]
-    # SOLUTION: lease-lock
+    # ANCHOR: exercise-lease-lock-Write
     token: int
-    # STARTER: nothing
+    # ANCHOR_END: exercise-lease-lock-Write
 
 
 @dataclass
@@ -80,9 +80,9 @@ class Lock(Node):
     def on_start(self) -> None:
         self.expires = self.now() + LEASE_MS  # a lease from before a crash may still be running
         self.holder = ""
-        # SOLUTION: lease-lock
+        # ANCHOR: exercise-lease-lock-on_start
         self.token = self.load("token", int, 0)
-        # STARTER: nothing
+        # ANCHOR_END: exercise-lease-lock-on_start
 
     def on_message(self, sender: str, message: Acquire) -> None:
         if self.now() < self.expires:
@@ -90,12 +90,11 @@ class Lock(Node):
             return
         self.expires = self.now() + LEASE_MS
         self.holder = sender
-        # SOLUTION: lease-lock
+        # ANCHOR: exercise-lease-lock-on_message
         self.token += 1
         self.save("token", self.token)
         self.send(sender, Granted(message.photo, self.token))
-        # STARTER:
-        #| self.send(sender, Granted(message.photo))
+        # ANCHOR_END: exercise-lease-lock-on_message
 
     def view(self) -> object:
         return {"holder": self.holder}
@@ -107,9 +106,9 @@ class Editor(Node):
 
     def on_request(self, caller: Caller, request: Add) -> None:
         self.caller, self.photo = caller, request.photo
-        # SOLUTION: lease-lock
+        # ANCHOR: exercise-lease-lock-on_request
         self.token = 0
-        # STARTER: nothing
+        # ANCHOR_END: exercise-lease-lock-on_request
         self.expires = self.now() + LEASE_MS  # the lock server starts counting later
         self.cancel_timer("render")
         self.send(LOCK, Acquire(self.photo))
@@ -119,12 +118,11 @@ class Editor(Node):
             return
         match message:
             case Granted():
-                # SOLUTION: lease-lock
+                # ANCHOR: exercise-lease-lock-on_message_2
                 if self.token == 0:  # a second token would not cover the first read
                     self.token = message.token
                     self.send(STORAGE, Read(self.photo, self.token))
-                # STARTER:
-                #| self.send(STORAGE, Read(self.photo))
+                # ANCHOR_END: exercise-lease-lock-on_message_2
             case Denied():
                 self.reply(self.caller, Error(UNAVAILABLE))
             case Contents():
@@ -135,38 +133,39 @@ class Editor(Node):
 
     def on_timer(self, name: str) -> None:
         if self.now() + MARGIN_MS < self.expires:
-            # SOLUTION: lease-lock
+            # ANCHOR: exercise-lease-lock-on_timer
             self.send(STORAGE, Write(self.photo, self.album, self.token))
-            # STARTER:
-            #| self.send(STORAGE, Write(self.photo, self.album))
+            # ANCHOR_END: exercise-lease-lock-on_timer
 
     def view(self) -> object:
         return {"photo": self.photo}
 
 
+# ANCHOR: Storage
 class Storage(Node):
     def on_start(self) -> None:
         self.album: list[int] = self.load("album", list[int], [])
-        # SOLUTION: lease-lock
+        # ANCHOR: exercise-lease-lock-on_start_2
         self.fence = self.load("fence", int, 0)
-        # STARTER: nothing
+        # ANCHOR_END: exercise-lease-lock-on_start_2
 
     def on_request(self, caller: Caller, request: Show) -> None:
         self.reply(caller, Shown(self.album))
 
     def on_message(self, sender: str, message: Read | Write) -> None:
-        # SOLUTION: lease-lock
+        # ANCHOR: exercise-lease-lock-on_message_3
         if message.token < self.fence:
             return
         self.fence = message.token
         self.save("fence", self.fence)
-        # STARTER: nothing
+        # ANCHOR_END: exercise-lease-lock-on_message_3
         if isinstance(message, Read):
             self.send(sender, Contents(message.photo, self.album))
             return
         self.album = message.album
         self.save("album", self.album)
         self.send(sender, Written(message.photo))
+# ANCHOR_END: Storage
 
 
 # ANCHOR: problem

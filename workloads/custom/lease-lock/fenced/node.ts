@@ -11,26 +11,21 @@ type Reply = { type: "added" } | { type: "shown"; album: number[] };
 // Every message between nodes names the photo that it is about, so that an editor can ignore late ones.
 type Message =
   | { type: "acquire"; photo: number }
-  // SOLUTION: lease-lock
+  // ANCHOR: exercise-lease-lock-Message
   | { type: "granted"; photo: number; token: number }
   | { type: "denied"; photo: number }
   | { type: "read"; photo: number; token: number }
   | { type: "contents"; photo: number; album: number[] }
   | { type: "write"; photo: number; album: number[]; token: number }
-  // STARTER:
-  //| | { type: "granted"; photo: number }
-  //| | { type: "denied"; photo: number }
-  //| | { type: "read"; photo: number }
-  //| | { type: "contents"; photo: number; album: number[] }
-  //| | { type: "write"; photo: number; album: number[] }
+  // ANCHOR_END: exercise-lease-lock-Message
   | { type: "written"; photo: number };
 
 class Lock extends Node<never, Message> {
   #expires = this.now() + LEASE_MS; // a lease from before a crash may still be running
   holder = "";
-  // SOLUTION: lease-lock
+  // ANCHOR: exercise-lease-lock-Lock
   token = this.load("token", 0);
-  // STARTER: nothing
+  // ANCHOR_END: exercise-lease-lock-Lock
 
   onMessage(sender: string, { photo }: Message): void {
     if (this.now() < this.#expires) {
@@ -39,12 +34,11 @@ class Lock extends Node<never, Message> {
     }
     this.#expires = this.now() + LEASE_MS;
     this.holder = sender;
-    // SOLUTION: lease-lock
+    // ANCHOR: exercise-lease-lock-onMessage
     this.token += 1;
     this.save("token", this.token);
     this.send(sender, { type: "granted", photo, token: this.token });
-    // STARTER:
-    //| this.send(sender, { type: "granted", photo });
+    // ANCHOR_END: exercise-lease-lock-onMessage
   }
 }
 
@@ -53,15 +47,15 @@ class Editor extends Node<Add, Message, Reply> {
   #caller: Caller = { client: "", id: 0 };
   #expires = 0;
   #album: number[] = [];
-  // SOLUTION: lease-lock
+  // ANCHOR: exercise-lease-lock-Editor
   #token = 0;
-  // STARTER: nothing
+  // ANCHOR_END: exercise-lease-lock-Editor
 
   onRequest(caller: Caller, { photo }: Add): void {
     [this.#caller, this.photo] = [caller, photo];
-    // SOLUTION: lease-lock
+    // ANCHOR: exercise-lease-lock-onRequest
     this.#token = 0;
-    // STARTER: nothing
+    // ANCHOR_END: exercise-lease-lock-onRequest
     this.#expires = this.now() + LEASE_MS; // the lock server starts counting later
     this.cancelTimer("render");
     this.send(LOCK, { type: "acquire", photo });
@@ -71,12 +65,11 @@ class Editor extends Node<Add, Message, Reply> {
     const { photo } = this;
     if (message.photo !== photo) return;
     if (message.type === "granted") {
-      // SOLUTION: lease-lock
+      // ANCHOR: exercise-lease-lock-onMessage_2
       if (this.#token !== 0) return; // a second token would not cover the first read
       this.#token = message.token;
       this.send(STORAGE, { type: "read", photo, token: this.#token });
-      // STARTER:
-      //| this.send(STORAGE, { type: "read", photo });
+      // ANCHOR_END: exercise-lease-lock-onMessage_2
     } else if (message.type === "denied") {
       this.reply(this.#caller, { type: "error", code: UNAVAILABLE });
     } else if (message.type === "contents") {
@@ -89,19 +82,19 @@ class Editor extends Node<Add, Message, Reply> {
 
   onTimer(): void {
     if (this.now() + MARGIN_MS < this.#expires) {
-      // SOLUTION: lease-lock
+      // ANCHOR: exercise-lease-lock-onTimer
       this.send(STORAGE, { type: "write", photo: this.photo, album: this.#album, token: this.#token });
-      // STARTER:
-      //| this.send(STORAGE, { type: "write", photo: this.photo, album: this.#album });
+      // ANCHOR_END: exercise-lease-lock-onTimer
     }
   }
 }
 
+// ANCHOR: Storage
 class Storage extends Node<Show, Message, Reply> {
   album = this.load<number[]>("album", []);
-  // SOLUTION: lease-lock
+  // ANCHOR: exercise-lease-lock-Storage
   fence = this.load("fence", 0);
-  // STARTER: nothing
+  // ANCHOR_END: exercise-lease-lock-Storage
 
   onRequest(caller: Caller): void {
     this.reply(caller, { type: "shown", album: this.album });
@@ -109,11 +102,11 @@ class Storage extends Node<Show, Message, Reply> {
 
   onMessage(sender: string, message: Message): void {
     if (message.type !== "read" && message.type !== "write") return;
-    // SOLUTION: lease-lock
+    // ANCHOR: exercise-lease-lock-onMessage_3
     if (message.token < this.fence) return;
     this.fence = message.token;
     this.save("fence", this.fence);
-    // STARTER: nothing
+    // ANCHOR_END: exercise-lease-lock-onMessage_3
     if (message.type === "read") {
       this.send(sender, { type: "contents", photo: message.photo, album: this.album });
       return;
@@ -123,6 +116,7 @@ class Storage extends Node<Show, Message, Reply> {
     this.send(sender, { type: "written", photo: message.photo });
   }
 }
+// ANCHOR_END: Storage
 
 // ANCHOR: problem
 class NoPhotoLost extends Problem<Add | Show, Reply> {

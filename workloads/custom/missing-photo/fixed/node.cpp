@@ -23,9 +23,8 @@ class Replica : public lab::Node {
 
   void on_message(const std::string& /*sender*/, const Entry& entry) {
     if (rendering_ || entry.index != index_ + 1) return;  // a duplicate
-    // SOLUTION: missing-photo
-    // STARTER:
-    //| index_ = entry.index;
+    // ANCHOR: exercise-missing-photo-on_message
+    // ANCHOR_END: exercise-missing-photo-on_message
     rendering_ = entry;
     cancel_timer("poll");
     set_timer("thumbnail", thumbnail_ms);
@@ -49,14 +48,16 @@ class Replica : public lab::Node {
     set_timer("poll", poll_ms);
   }
 
+  // ANCHOR: publish
   void publish(Entry entry) {
-    // SOLUTION: missing-photo
+    // ANCHOR: exercise-missing-photo-publish
     index_ = entry.index;
-    // STARTER: nothing
+    // ANCHOR_END: exercise-missing-photo-publish
     photos_.push_back(entry.photo);
     rendering_.reset();
     fetch();
   }
+  // ANCHOR_END: publish
 
   void flush() {
     save("index", index_);

@@ -22,9 +22,8 @@ class Replica(Node):
     def on_message(self, sender: str, entry: Entry) -> None:
         if self.rendering or entry.index != self.index + 1:
             return  # a duplicate
-        # SOLUTION: missing-photo
-        # STARTER:
-        #| self.index = entry.index
+        # ANCHOR: exercise-missing-photo-on_message
+        # ANCHOR_END: exercise-missing-photo-on_message
         self.rendering = entry
         self.cancel_timer("poll")
         self.set_timer("thumbnail", THUMBNAIL_MS)
@@ -41,13 +40,15 @@ class Replica(Node):
         self.send(LOG, Fetch(self.index + 1))
         self.set_timer("poll", POLL_MS)
 
+    # ANCHOR: publish
     def publish(self, entry: Entry) -> None:
-        # SOLUTION: missing-photo
+        # ANCHOR: exercise-missing-photo-publish
         self.index = entry.index
-        # STARTER: nothing
+        # ANCHOR_END: exercise-missing-photo-publish
         self.photos.append(entry.photo)
         self.rendering = None
         self.fetch()
+    # ANCHOR_END: publish
 
     def flush(self) -> None:
         self.save("index", self.index)

@@ -22,9 +22,8 @@ class Replica extends Node<Show, Fetch | Entry, Shown> {
 
   onMessage(_sender: string, entry: Entry): void {
     if (this.rendering || entry.index !== this.index + 1) return; // a duplicate
-    // SOLUTION: missing-photo
-    // STARTER:
-    //| this.index = entry.index;
+    // ANCHOR: exercise-missing-photo-onMessage
+    // ANCHOR_END: exercise-missing-photo-onMessage
     this.rendering = entry;
     this.cancelTimer("poll");
     this.setTimer("thumbnail", THUMBNAIL_MS);
@@ -41,14 +40,16 @@ class Replica extends Node<Show, Fetch | Entry, Shown> {
     this.setTimer("poll", POLL_MS);
   }
 
+  // ANCHOR: publish
   publish(entry: Entry): void {
-    // SOLUTION: missing-photo
+    // ANCHOR: exercise-missing-photo-publish
     this.index = entry.index;
-    // STARTER: nothing
+    // ANCHOR_END: exercise-missing-photo-publish
     this.photos.push(entry.photo);
     this.rendering = null;
     this.fetch();
   }
+  // ANCHOR_END: publish
 
   flush(): void {
     this.save("index", this.index);

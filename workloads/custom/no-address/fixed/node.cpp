@@ -100,10 +100,11 @@ class Dns : public lab::Node {
  private:
   Servers servers() const { return plans_.contains(active_) ? plans_.at(active_) : Servers(); }
 
+  // ANCHOR: apply
   void apply(const std::string& sender, const Apply& plan) {
-    // SOLUTION: no-address
+    // ANCHOR: exercise-no-address-apply
     if (plan.number <= active_) return;
-    // STARTER: nothing
+    // ANCHOR_END: exercise-no-address-apply
     const Servers current = servers();
     const bool keeps_a_server = std::ranges::find_first_of(current, plan.servers) != current.end();
     if (!keeps_a_server) return;  // moving all members at once would overload the new servers
@@ -111,6 +112,7 @@ class Dns : public lab::Node {
     active_ = plan.number;
     send(sender, Applied{plan.number});
   }
+  // ANCHOR_END: apply
 
   std::int64_t active_ = first_plan().number;
   std::map<std::int64_t, Servers> plans_;

@@ -83,17 +83,19 @@ class Dns(Node):
             case Clean():
                 self.plans = {number: servers for number, servers in self.plans.items() if number >= message.below}
 
+    # ANCHOR: apply
     def apply(self, sender: str, plan: Apply) -> None:
-        # SOLUTION: no-address
+        # ANCHOR: exercise-no-address-apply
         if plan.number <= self.active:
             return
-        # STARTER: nothing
+        # ANCHOR_END: exercise-no-address-apply
         keeps_a_server = any(server in plan.servers for server in self.servers())
         if not keeps_a_server:
             return  # moving all members at once would overload the new servers
         self.plans[plan.number] = plan.servers
         self.active = plan.number
         self.send(sender, Applied(plan.number))
+    # ANCHOR_END: apply
 
 
 run({"updater": Updater, "dns": Dns})

@@ -71,16 +71,18 @@ class Dns extends Node<Resolve, Message, Resolved> {
     }
   }
 
+  // ANCHOR: apply
   apply(sender: string, plan: Apply): void {
-    // SOLUTION: no-address
+    // ANCHOR: exercise-no-address-apply
     if (plan.number <= this.active) return;
-    // STARTER: nothing
+    // ANCHOR_END: exercise-no-address-apply
     const keepsAServer = this.servers().some((server) => plan.servers.includes(server));
     if (!keepsAServer) return; // moving all members at once would overload the new servers
     this.plans.set(plan.number, plan.servers);
     this.active = plan.number;
     this.send(sender, { type: "applied", number: plan.number });
   }
+  // ANCHOR_END: apply
 }
 
 run({ updater: Updater, dns: Dns });

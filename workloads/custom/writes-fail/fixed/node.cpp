@@ -24,7 +24,7 @@ struct Ack {
   int term = 0;
   LAB_FIELDS(Ack, term)
 };
-// SOLUTION: writes-fail
+// ANCHOR: exercise-writes-fail-AskPreVote
 struct AskPreVote {
   int term = 0;
   LAB_FIELDS(AskPreVote, term)
@@ -33,22 +33,21 @@ struct PreVote {
   int term = 0;
   LAB_FIELDS(PreVote, term)
 };
-// STARTER: nothing
+// ANCHOR_END: exercise-writes-fail-AskPreVote
 
 class Server : public lab::Node {
  public:
   using Requests = std::variant<Write>;
-  // SOLUTION: writes-fail
+  // ANCHOR: exercise-writes-fail-Server
   using Messages = std::variant<AskVote, Vote, Heartbeat, Ack, AskPreVote, PreVote>;
-  // STARTER:
-  //| using Messages = std::variant<AskVote, Vote, Heartbeat, Ack>;
+  // ANCHOR_END: exercise-writes-fail-Server
 
   void on_start() override {
     term_ = load("term", 0);
     voted_for_ = load<std::string>("voted_for");
-    // SOLUTION: writes-fail
+    // ANCHOR: exercise-writes-fail-on_start
     heartbeat_at_ = now();
-    // STARTER: nothing
+    // ANCHOR_END: exercise-writes-fail-on_start
     reset_election_timer();
   }
 
@@ -58,10 +57,9 @@ class Server : public lab::Node {
   }
 
   void on_timer(const std::string& name) override {
-    // SOLUTION: writes-fail
+    // ANCHOR: exercise-writes-fail-on_timer
     if (name == "election") start_pre_vote();
-    // STARTER:
-    //| if (name == "election") start_election();
+    // ANCHOR_END: exercise-writes-fail-on_timer
     if (name == "heartbeat") send_heartbeats();
     if (name == "takeover") is_writable_ = true;
   }
@@ -101,9 +99,9 @@ class Server : public lab::Node {
     if (heartbeat.term == term_) {
       become("follower");
       reset_election_timer();
-      // SOLUTION: writes-fail
+      // ANCHOR: exercise-writes-fail-on
       heartbeat_at_ = now();
-      // STARTER: nothing
+      // ANCHOR_END: exercise-writes-fail-on
     }
     send(sender, Ack{term_});
   }
@@ -113,7 +111,7 @@ class Server : public lab::Node {
     if (ack.term == term_ && state_ == "leader") reset_election_timer();
   }
 
-  // SOLUTION: writes-fail
+  // ANCHOR: exercise-writes-fail-on_2
   void on(const std::string& sender, const AskPreVote&) {
     if (!has_leader()) send(sender, PreVote{term_});
   }
@@ -122,6 +120,7 @@ class Server : public lab::Node {
     if (vote.term == term_ && state_ == "pre-candidate") start_election();
   }
 
+  // ANCHOR: start_pre_vote-to-has_leader
   void start_pre_vote() {
     become("pre-candidate");
     reset_election_timer();
@@ -132,8 +131,9 @@ class Server : public lab::Node {
     const std::int64_t silence_ms = now() - heartbeat_at_;
     return state_ == "leader" || silence_ms < min_timeout_ms;
   }
+  // ANCHOR_END: start_pre_vote-to-has_leader
 
-  // STARTER: nothing
+  // ANCHOR_END: exercise-writes-fail-on_2
   void start_election() {
     record(term_ + 1, id);
     become("candidate");
@@ -170,9 +170,9 @@ class Server : public lab::Node {
   std::string voted_for_;
   std::string state_ = "follower";
   bool is_writable_ = false;
-  // SOLUTION: writes-fail
+  // ANCHOR: exercise-writes-fail-Server_2
   std::int64_t heartbeat_at_ = 0;
-  // STARTER: nothing
+  // ANCHOR_END: exercise-writes-fail-Server_2
 };
 
 void lab::define(Protocol& protocol) { protocol.add<Server>("server"); }

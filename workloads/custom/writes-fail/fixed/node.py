@@ -31,7 +31,7 @@ class Ack:
     term: int
 
 
-# SOLUTION: writes-fail
+# ANCHOR: exercise-writes-fail-AskPreVote
 @dataclass
 class AskPreVote:
     term: int
@@ -43,8 +43,7 @@ class PreVote:
 
 
 Message = AskVote | Vote | Heartbeat | Ack | AskPreVote | PreVote
-# STARTER:
-#| Message = AskVote | Vote | Heartbeat | Ack
+# ANCHOR_END: exercise-writes-fail-AskPreVote
 
 
 class Server(Node):
@@ -53,9 +52,9 @@ class Server(Node):
         self.voted_for = self.load("voted_for", str, "")
         self.state = "follower"
         self.is_writable = False
-        # SOLUTION: writes-fail
+        # ANCHOR: exercise-writes-fail-on_start
         self._heartbeat_at = self.now()
-        # STARTER: nothing
+        # ANCHOR_END: exercise-writes-fail-on_start
         self.reset_election_timer()
 
     def on_request(self, caller: Caller, request: Write) -> None:
@@ -63,10 +62,9 @@ class Server(Node):
 
     def on_timer(self, name: str) -> None:
         if name == "election":
-            # SOLUTION: writes-fail
+            # ANCHOR: exercise-writes-fail-on_timer
             self.start_pre_vote()
-            # STARTER:
-            #| self.start_election()
+            # ANCHOR_END: exercise-writes-fail-on_timer
         elif name == "heartbeat":
             self.send_heartbeats()
         elif name == "takeover":
@@ -90,20 +88,21 @@ class Server(Node):
                 if is_current:
                     self.become("follower")
                     self.reset_election_timer()
-                    # SOLUTION: writes-fail
+                    # ANCHOR: exercise-writes-fail-on_message
                     self._heartbeat_at = self.now()
-                    # STARTER: nothing
+                    # ANCHOR_END: exercise-writes-fail-on_message
                 self.send(sender, Ack(self.term))
             case Ack() if is_current and self.state == "leader":
                 self.reset_election_timer()  # a leader that no follower answers gives up
-            # SOLUTION: writes-fail
+            # ANCHOR: exercise-writes-fail-on_message_2
             case AskPreVote() if not self.has_leader():
                 self.send(sender, PreVote(self.term))
             case PreVote() if is_current and self.state == "pre-candidate":
                 self.start_election()
-            # STARTER: nothing
+            # ANCHOR_END: exercise-writes-fail-on_message_2
 
-    # SOLUTION: writes-fail
+    # ANCHOR: exercise-writes-fail-start_pre_vote
+    # ANCHOR: start_pre_vote-to-has_leader
     def start_pre_vote(self) -> None:
         self.become("pre-candidate")
         self.reset_election_timer()
@@ -112,8 +111,9 @@ class Server(Node):
     def has_leader(self) -> bool:
         silence_ms = self.now() - self._heartbeat_at
         return self.state == "leader" or silence_ms < MIN_TIMEOUT_MS
+    # ANCHOR_END: start_pre_vote-to-has_leader
 
-    # STARTER: nothing
+    # ANCHOR_END: exercise-writes-fail-start_pre_vote
     def start_election(self) -> None:
         self.record(self.term + 1, self.id)
         self.become("candidate")

@@ -8,10 +8,10 @@ const MAX_TIMEOUT_MS = 600;
 const TAKEOVER_MS = 1200; // until the previous leader has stopped, and its writes have reached the disk
 
 type Message =
-  // SOLUTION: writes-fail
+  // ANCHOR: exercise-writes-fail-Message
   | { type: "ask_pre_vote"; term: number }
   | { type: "pre_vote"; term: number }
-  // STARTER: nothing
+  // ANCHOR_END: exercise-writes-fail-Message
   | { type: "ask_vote"; term: number }
   | { type: "vote"; term: number }
   | { type: "heartbeat"; term: number }
@@ -22,9 +22,9 @@ class Server extends Node<Write, Message, Written> {
   votedFor = this.load("voted_for", "");
   state = "follower";
   isWritable = false;
-  // SOLUTION: writes-fail
+  // ANCHOR: exercise-writes-fail-Server
   #heartbeatAt = this.now();
-  // STARTER: nothing
+  // ANCHOR_END: exercise-writes-fail-Server
 
   onStart(): void {
     this.resetElectionTimer();
@@ -35,10 +35,9 @@ class Server extends Node<Write, Message, Written> {
   }
 
   onTimer(name: string): void {
-    // SOLUTION: writes-fail
+    // ANCHOR: exercise-writes-fail-onTimer
     if (name === "election") this.startPreVote();
-    // STARTER:
-    //| if (name === "election") this.startElection();
+    // ANCHOR_END: exercise-writes-fail-onTimer
     if (name === "heartbeat") this.sendHeartbeats();
     if (name === "takeover") this.isWritable = true;
   }
@@ -63,26 +62,27 @@ class Server extends Node<Write, Message, Written> {
       if (isCurrent) {
         this.become("follower");
         this.resetElectionTimer();
-        // SOLUTION: writes-fail
+        // ANCHOR: exercise-writes-fail-onMessage
         this.#heartbeatAt = this.now();
-        // STARTER: nothing
+        // ANCHOR_END: exercise-writes-fail-onMessage
       }
       this.send(sender, { type: "ack", term: this.term });
     }
     if (type === "ack" && isCurrent && this.state === "leader") {
       this.resetElectionTimer(); // a leader that no follower answers gives up
     }
-    // SOLUTION: writes-fail
+    // ANCHOR: exercise-writes-fail-onMessage_2
     if (type === "ask_pre_vote" && !this.hasLeader()) {
       this.send(sender, { type: "pre_vote", term: this.term });
     }
     if (type === "pre_vote" && isCurrent && this.state === "pre-candidate") {
       this.startElection();
     }
-    // STARTER: nothing
+    // ANCHOR_END: exercise-writes-fail-onMessage_2
   }
 
-  // SOLUTION: writes-fail
+  // ANCHOR: exercise-writes-fail-startPreVote
+  // ANCHOR: startPreVote-to-hasLeader
   startPreVote(): void {
     this.become("pre-candidate");
     this.resetElectionTimer();
@@ -93,8 +93,9 @@ class Server extends Node<Write, Message, Written> {
     const silenceMs = this.now() - this.#heartbeatAt;
     return this.state === "leader" || silenceMs < MIN_TIMEOUT_MS;
   }
+  // ANCHOR_END: startPreVote-to-hasLeader
 
-  // STARTER: nothing
+  // ANCHOR_END: exercise-writes-fail-startPreVote
   startElection(): void {
     this.record(this.term + 1, this.id);
     this.become("candidate");

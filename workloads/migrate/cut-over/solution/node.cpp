@@ -73,15 +73,14 @@ struct Changed {
   std::vector<Row> rows;
   LAB_FIELDS(Changed, after, rows)
 };
-// SOLUTION: backfill
+// ANCHOR: exercise-backfill-Progress
 struct Progress {  // the new store has the scan up to this key, and the log up to this version
   int key = 0;
   int version = 0;
   LAB_FIELDS(Progress, key, version)
 };
 using CopyId = Progress;
-// STARTER:
-//| using CopyId = int;
+// ANCHOR_END: exercise-backfill-Progress
 struct Copy {
   CopyId id = {};
   std::vector<Row> rows;
@@ -113,15 +112,15 @@ struct Switched {
   LAB_FIELDS(Switched)
 };
 
+// ANCHOR: Web-to-Migrator
 class Web : public lab::Node {
  public:
   using Requests = std::variant<Read, Write>;
-  // SOLUTION: cut-over
+  // ANCHOR: exercise-cut-over-Web
   using Messages = std::variant<Got, Stored, Rejected, Switch>;
 
   void on_start() override { store_ = load("store", store_); }
-  // STARTER:
-  //| using Messages = std::variant<Got, Stored>;
+  // ANCHOR_END: exercise-cut-over-Web
 
   void on_request(const lab::Caller& caller, const Read& read) {
     send(store_, Get{caller, read.key});
@@ -133,18 +132,11 @@ class Web : public lab::Node {
   void on_message(const std::string& /*sender*/, const Got& got) {
     reply(got.id, ReadOk{got.row.value});
   }
-  // SOLUTION: backfill
+  // ANCHOR: exercise-backfill-on_message
   void on_message(const std::string& /*sender*/, const Stored& stored) {
     reply(stored.id, WriteOk{});
   }
-  // STARTER:
-  //| void on_message(const std::string& sender, const Stored& stored) {
-  //|   if (sender == old_store) {
-  //|     send(new_store, Put{stored.id, stored.row.key, stored.row.value});
-  //|   } else {
-  //|     reply(stored.id, WriteOk{});
-  //|   }
-  //| }
+  // ANCHOR_END: exercise-backfill-on_message
 
   // Since step 2: only a rejected request is safe to send to the other store.
   void on_message(const std::string& /*sender*/, const Rejected& rejected) {
@@ -173,12 +165,11 @@ class Web : public lab::Node {
 
 class Migrator : public lab::Node {
  public:
-  // SOLUTION: cut-over
+  // ANCHOR: exercise-cut-over-Migrator
   using Messages = std::variant<Scanned, Changed, Copied, Closed, Switched>;
-  // STARTER:
-  //| using Messages = std::variant<Scanned, Changed, Copied>;
+  // ANCHOR_END: exercise-cut-over-Migrator
 
-  // SOLUTION: backfill
+  // ANCHOR: exercise-backfill-on_start
   void on_start() override {
     progress_ = load("progress", progress_);
     is_scanned_ = load("is_scanned", false);
@@ -241,26 +232,18 @@ class Migrator : public lab::Node {
   void on_message(const std::string& sender, const Switched& /*message*/) {
     std::erase(not_switched_, sender);
   }
-  // STARTER:
-  //| void on_start() override { send(old_store, Scan{0}); }
-  //|
-  //| void on_message(const std::string& /*sender*/, const Scanned& page) {
-  //|   if (page.rows.empty()) return;
-  //|   send(new_store, Copy{0, page.rows});
-  //|   send(old_store, Scan{page.rows.back().key});
-  //| }
-  //| void on_message(const std::string& /*sender*/, const Changed& /*page*/) {}
-  //| void on_message(const std::string& /*sender*/, const Copied& /*copied*/) {}
+  // ANCHOR_END: exercise-backfill-on_start
 
  private:
-  // SOLUTION: backfill
+  // ANCHOR: exercise-backfill-Migrator
   Progress progress_;
   bool is_scanned_ = false;
   // Since step 2: the old store's last version, which is known once it is closed.
   std::optional<int> last_version_;
   std::vector<std::string> not_switched_;
-  // STARTER: nothing
+  // ANCHOR_END: exercise-backfill-Migrator
 };
+// ANCHOR_END: Web-to-Migrator
 
 void lab::define(Protocol& protocol) {
   protocol.add<Web>("web");

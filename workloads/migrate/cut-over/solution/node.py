@@ -72,15 +72,14 @@ class Changed:
     after: int
     rows: list[Row]
 
-# SOLUTION: backfill
+# ANCHOR: exercise-backfill-Progress
 @dataclass
 class Progress:  # the new store has the scan up to this key, and the log up to this version
     key: int
     version: int
 
 CopyId = Progress
-# STARTER:
-#| CopyId = int
+# ANCHOR_END: exercise-backfill-Progress
 
 @dataclass
 class Copy:
@@ -112,13 +111,13 @@ class Switch: ...
 class Switched: ...
 
 
+# ANCHOR: Web
 class Web(Node):
     def on_start(self) -> None:
-        # SOLUTION: cut-over
+        # ANCHOR: exercise-cut-over-on_start
         self.store = self.load("store", str, OLD)
         self.held: list[Get | Put] = []  # what the old store has rejected, until the new one is ready
-        # STARTER:
-        #| self.store = OLD
+        # ANCHOR_END: exercise-cut-over-on_start
 
     def on_request(self, caller: Caller, request: Read | Write) -> None:
         if isinstance(request, Read):
@@ -130,14 +129,10 @@ class Web(Node):
         match message:
             case Got(caller, row):
                 self.reply(caller, ReadOk(row.value))
-            # SOLUTION: backfill
+            # ANCHOR: exercise-backfill-on_message
             case Stored(caller, _):
                 self.reply(caller, WriteOk())
-            # STARTER:
-            #| case Stored(caller, row) if sender == OLD:
-            #|     self.send(NEW, Put(caller, row.key, row.value))
-            #| case Stored(caller, _):
-            #|     self.reply(caller, WriteOk())
+            # ANCHOR_END: exercise-backfill-on_message
             # Since step 2: only a rejected request is safe to send to the other store.
             case Rejected(request):
                 self.held.append(request)
@@ -154,10 +149,12 @@ class Web(Node):
             for request in self.held:
                 self.send(NEW, request)
             self.held = []
+# ANCHOR_END: Web
 
 
+# ANCHOR: Migrator
 class Migrator(Node):
-    # SOLUTION: backfill
+    # ANCHOR: exercise-backfill-on_start
     def on_start(self) -> None:
         self.progress = self.load("progress", Progress, Progress(0, 0))
         self.is_scanned = self.load("is_scanned", bool, False)
@@ -221,14 +218,8 @@ class Migrator(Node):
             self.progress = merged
             self.save("progress", merged)
             self.next_step()
-    # STARTER:
-    #| def on_start(self) -> None:
-    #|     self.send(OLD, Scan(0))
-    #|
-    #| def on_message(self, sender: str, message: object) -> None:
-    #|     if isinstance(message, Scanned) and message.rows:
-    #|         self.send(NEW, Copy(0, message.rows))
-    #|         self.send(OLD, Scan(message.rows[-1].key))
+    # ANCHOR_END: exercise-backfill-on_start
+# ANCHOR_END: Migrator
 
 
 run({"web": Web, "migrator": Migrator})

@@ -14,12 +14,11 @@ type Reply = { type: "read_ok"; value: string | null } | { type: "write_ok" };
 type Row = { type: "row"; key: number; value: string | null; version: number };
 type Get = { type: "get"; id: Caller; key: number };
 type Put = { type: "put"; id: Caller; key: number; value: string | null };
-// SOLUTION: backfill
+// ANCHOR: exercise-backfill-Progress
 /** The new store has the scan up to this key, and the log up to this version. */
 type Progress = { key: number; version: number };
 type CopyId = Progress;
-// STARTER:
-//| type CopyId = number;
+// ANCHOR_END: exercise-backfill-Progress
 type Message =
   | Get
   | { type: "got"; id: Caller; row: Row }
@@ -31,22 +30,22 @@ type Message =
   | { type: "changed"; after: number; rows: Row[] }
   | { type: "copy"; id: CopyId; rows: Row[] }
   | { type: "copied"; id: CopyId }
-  // SOLUTION: cut-over
+  // ANCHOR: exercise-cut-over-Message
   // The migrator tells a web server that the new store is ready.
   | { type: "switch" }
   | { type: "switched" }
-  // STARTER: nothing
+  // ANCHOR_END: exercise-cut-over-Message
   // For the cut-over.
   | { type: "close" }
   | { type: "closed"; latest: number } // a version
   | { type: "rejected"; request: Get | Put };
 
+// ANCHOR: Web-to-Migrator
 class Web extends Node<Request, Message, Reply> {
-  // SOLUTION: cut-over
+  // ANCHOR: exercise-cut-over-Web
   store = this.load<string>("store", OLD);
   held: (Get | Put)[] = []; // what the old store has rejected, until the new one is ready
-  // STARTER:
-  //| store = OLD;
+  // ANCHOR_END: exercise-cut-over-Web
 
   onRequest(caller: Caller, request: Request): void {
     if (request.type === "read") {
@@ -62,14 +61,9 @@ class Web extends Node<Request, Message, Reply> {
         this.reply(message.id, { type: "read_ok", value: message.row.value });
         break;
       case "stored":
-        // SOLUTION: backfill
+        // ANCHOR: exercise-backfill-onMessage
         this.reply(message.id, { type: "write_ok" });
-        // STARTER:
-        //| if (sender === OLD) {
-        //|   this.send(NEW, { type: "put", id: message.id, key: message.row.key, value: message.row.value });
-        //| } else {
-        //|   this.reply(message.id, { type: "write_ok" });
-        //| }
+        // ANCHOR_END: exercise-backfill-onMessage
         break;
       // Since step 2: only a rejected request is safe to send to the other store.
       case "rejected":
@@ -94,7 +88,7 @@ class Web extends Node<Request, Message, Reply> {
 }
 
 class Migrator extends Node<Request, Message, Reply> {
-  // SOLUTION: backfill
+  // ANCHOR: exercise-backfill-Migrator
   progress = this.load<Progress>("progress", { key: 0, version: 0 });
   isScanned = this.load<boolean>("isScanned", false);
   // Since step 2: the old store's last version, which is known once it is closed.
@@ -173,16 +167,8 @@ class Migrator extends Node<Request, Message, Reply> {
     this.save("progress", this.progress);
     this.nextStep();
   }
-  // STARTER:
-  //| onStart(): void {
-  //|   this.send(OLD, { type: "scan", after: 0 });
-  //| }
-  //|
-  //| onMessage(_sender: string, message: Message): void {
-  //|   if (message.type !== "scanned" || message.rows.length === 0) return;
-  //|   this.send(NEW, { type: "copy", id: 0, rows: message.rows });
-  //|   this.send(OLD, { type: "scan", after: message.rows[message.rows.length - 1].key });
-  //| }
+  // ANCHOR_END: exercise-backfill-Migrator
 }
+// ANCHOR_END: Web-to-Migrator
 
 run({ web: Web, migrator: Migrator });

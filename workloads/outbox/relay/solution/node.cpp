@@ -27,6 +27,7 @@ struct Printed {
   LAB_FIELDS(Printed, order)
 };
 
+// ANCHOR: Shop
 class Shop : public lab::Node {
  public:
   using Requests = std::variant<Order, Read>;
@@ -65,7 +66,9 @@ class Shop : public lab::Node {
   // Since step 1: the orders that the printer has not acknowledged.
   std::set<std::size_t> outbox_;
 };
+// ANCHOR_END: Shop
 
+// ANCHOR: Printer
 class Printer : public lab::Node {
  public:
   using Requests = std::variant<Read>;
@@ -93,6 +96,7 @@ class Printer : public lab::Node {
   // Since step 2: the orders that have been printed.
   std::set<std::size_t> inbox_;
 };
+// ANCHOR_END: Printer
 
 void lab::define(Protocol& protocol) {
   protocol.add<Shop>("shop");

@@ -30,6 +30,7 @@ class Printed:
     order: int
 
 
+# ANCHOR: Shop
 class Shop(Node):
     def on_start(self) -> None:
         self.orders = self.load("orders", list[int], list[int]())  # the photo of each
@@ -59,8 +60,10 @@ class Shop(Node):
     def on_message(self, sender: str, message: Printed) -> None:
         self.outbox.discard(message.order)
         self.save("outbox", self.outbox)
+# ANCHOR_END: Shop
 
 
+# ANCHOR: Printer
 class Printer(Node):
     def on_start(self) -> None:
         self.prints = self.load("prints", list[int], list[int]())  # adding a photo prints it
@@ -81,6 +84,7 @@ class Printer(Node):
         self.save("prints", self.prints)
         # Since step 1: this waits until the print is durable.
         self.send(sender, Printed(message.order))
+# ANCHOR_END: Printer
 
 
 run({"shop": Shop, "printer": Printer})

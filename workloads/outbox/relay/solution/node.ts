@@ -9,6 +9,7 @@ type Reply = { type: "order_ok" } | { type: "read_ok"; photos: number[] };
 type Print = { type: "print"; order: number; photo: number };
 type Printed = { type: "printed"; order: number };
 
+// ANCHOR: Shop
 class Shop extends Node<Request, Print | Printed, Reply> {
   orders = this.load<number[]>("orders", []); // the photo of each
   // Since step 1: the orders that the printer has not acknowledged.
@@ -42,7 +43,9 @@ class Shop extends Node<Request, Print | Printed, Reply> {
     this.save("outbox", this.outbox);
   }
 }
+// ANCHOR_END: Shop
 
+// ANCHOR: Printer
 class Printer extends Node<Request, Print | Printed, Reply> {
   prints = this.load<number[]>("prints", []); // adding a photo prints it
   // Since step 2: the orders that have been printed.
@@ -67,5 +70,6 @@ class Printer extends Node<Request, Print | Printed, Reply> {
     this.send(sender, { type: "printed", order });
   }
 }
+// ANCHOR_END: Printer
 
 run({ shop: Shop, printer: Printer });

@@ -43,6 +43,7 @@ class Web : public lab::Node {
   using Requests = std::variant<Thumbnail>;
   using Messages = std::variant<Rendered, Skipped>;
 
+  // ANCHOR: on_request
   void on_request(const lab::Caller& caller, const Thumbnail& request) {
     const Pending pending{caller, now() + client_timeout_ms};
 
@@ -55,8 +56,10 @@ class Web : public lab::Node {
     pending_[request.photo] = pending;
     attempt(request.photo);
   }
+  // ANCHOR_END: on_request
 
   template <class Result>  // Rendered or Skipped
+  // ANCHOR: on_message
   void on_message(const std::string& /*sender*/, const Result& message) {
     if (std::is_same_v<Result, Rendered> && pending_.contains(message.photo)) {
       finish(message.photo, ThumbnailOk{});
@@ -66,6 +69,7 @@ class Web : public lab::Node {
     const std::int64_t sample = message.clock - now();
     offset_ = std::max(offset_.value_or(sample), sample);
   }
+  // ANCHOR_END: on_message
 
   void on_timer(const std::string& name) override {
     const std::int64_t photo = std::stoll(name);
@@ -92,6 +96,7 @@ class Web : public lab::Node {
     return true;
   }
 
+  // ANCHOR: attempt
   void attempt(std::int64_t photo) {
     Pending& pending = pending_.at(photo);
     Render job{photo, std::nullopt};
@@ -106,6 +111,7 @@ class Web : public lab::Node {
     set_timer(std::to_string(photo),
               std::min(attempt_timeout_ms + backoff_ms, pending.expires - now()));
   }
+  // ANCHOR_END: attempt
 
   void finish(std::int64_t photo, const auto& result) {
     reply(pending_.at(photo).caller, result);

@@ -62,6 +62,7 @@ class Web(Node):
         # Since step 2: the renderer's clock is at least this far ahead of now().
         self.offset: int | None = None
 
+    # ANCHOR: on_request
     def on_request(self, caller: Caller, request: Thumbnail) -> None:
         self.pending[request.photo] = Pending(caller, self.now() + CLIENT_TIMEOUT_MS)
 
@@ -73,7 +74,9 @@ class Web(Node):
         self.tokens = min(self.tokens + 1, MAX_TOKENS)
 
         self.attempt(request.photo)
+    # ANCHOR_END: on_request
 
+    # ANCHOR: on_message
     def on_message(self, sender: str, message: Rendered | Skipped) -> None:
         if isinstance(message, Rendered) and message.photo in self.pending:
             self.finish(message.photo, ThumbnailOk())
@@ -81,6 +84,7 @@ class Web(Node):
         # Since step 2: a delayed message understates the offset, so the largest sample is the best.
         sample = message.clock - self.now()
         self.offset = sample if self.offset is None else max(self.offset, sample)
+    # ANCHOR_END: on_message
 
     def on_timer(self, name: str) -> None:
         photo = int(name)
@@ -99,6 +103,7 @@ class Web(Node):
 
         return True
 
+    # ANCHOR: attempt
     def attempt(self, photo: int) -> None:
         pending = self.pending[photo]
         job = Render(photo, deadline=None)
@@ -110,6 +115,7 @@ class Web(Node):
         backoff_ms = self.random(100, 200) * 2**pending.attempts  # exponential, with jitter
         pending.attempts += 1
         self.set_timer(str(photo), min(ATTEMPT_TIMEOUT_MS + backoff_ms, pending.expires - self.now()))
+    # ANCHOR_END: attempt
 
     def finish(self, photo: int, reply: ThumbnailOk | Error) -> None:
         self.reply(self.pending.pop(photo).caller, reply)

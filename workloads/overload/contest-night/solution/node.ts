@@ -31,6 +31,7 @@ class Web extends Node<Request, Render | Result, Reply> {
   // Since step 2: the renderer's clock is at least this far ahead of now().
   offset: number | undefined;
 
+  // ANCHOR: onRequest
   onRequest(caller: Caller, { photo }: Request): void {
     const pending = { caller, photo, expires: this.now() + CLIENT_TIMEOUT_MS, attempts: 0 };
 
@@ -46,7 +47,9 @@ class Web extends Node<Request, Render | Result, Reply> {
     this.pending.set(photo, pending);
     this.attempt(pending);
   }
+  // ANCHOR_END: onRequest
 
+  // ANCHOR: onMessage
   onMessage(_sender: string, message: Result): void {
     const pending = this.pending.get(message.photo);
     if (pending && message.type === "rendered") this.finish(pending, { type: "thumbnail_ok" });
@@ -54,6 +57,7 @@ class Web extends Node<Request, Render | Result, Reply> {
     // Since step 2: a delayed message understates the offset, so the largest sample is the best.
     this.offset = Math.max(this.offset ?? -Infinity, message.clock - this.now());
   }
+  // ANCHOR_END: onMessage
 
   onTimer(name: string): void {
     const pending = this.pending.get(Number(name)) as Pending;
@@ -70,6 +74,7 @@ class Web extends Node<Request, Render | Result, Reply> {
     return true;
   }
 
+  // ANCHOR: attempt
   attempt(pending: Pending): void {
     const job: Render = { type: "render", photo: pending.photo };
 
@@ -81,6 +86,7 @@ class Web extends Node<Request, Render | Result, Reply> {
     pending.attempts += 1;
     this.setTimer(String(pending.photo), Math.min(ATTEMPT_TIMEOUT_MS + backoffMs, pending.expires - this.now()));
   }
+  // ANCHOR_END: attempt
 
   finish({ caller, photo }: Pending, reply: Reply): void {
     this.reply(caller, reply);

@@ -33,12 +33,11 @@ struct Answer {  // a client's latest add, and its result
 };
 struct Album {
   std::vector<int> photos;
-  // SOLUTION: hand-over
+  // ANCHOR: exercise-hand-over-Album
   // By client. The table is part of the album, so it is saved and sent with the photos.
   std::map<std::string, Answer> answered;
   LAB_FIELDS(Album, photos, answered)
-  // STARTER:
-  //| LAB_FIELDS(Album, photos)
+  // ANCHOR_END: exercise-hand-over-Album
 };
 
 // The messages between the servers are yours to change.
@@ -65,6 +64,7 @@ struct Installed {
   LAB_FIELDS(Installed, shard, epoch)
 };
 
+// ANCHOR: Server
 class Server : public lab::Node {
  public:
   using Requests = Request;
@@ -75,9 +75,8 @@ class Server : public lab::Node {
       if (map_.owners[shard] == id) albums_[shard] = Album();
     }
     albums_ = load("albums", albums_);
-    // SOLUTION: hand-over
-    // STARTER:
-    //| answered_ = load("answered", answered_);
+    // ANCHOR: exercise-hand-over-on_start
+    // ANCHOR_END: exercise-hand-over-on_start
     // Since step 1: continue where the last incarnation stopped.
     outgoing_ = load("outgoing", outgoing_);
     epochs_ = load("epochs", epochs_);
@@ -141,10 +140,9 @@ class Server : public lab::Node {
   Reply execute(const lab::Caller& caller, const Request& request) {
     Album& album = albums_.at(shard_of(request));
     if (std::holds_alternative<Read>(request)) return ReadOk{album.photos};
-    // SOLUTION: hand-over
+    // ANCHOR: exercise-hand-over-execute
     Answer& latest = album.answered[caller.client];
-    // STARTER:
-    //| Answer& latest = answered_[caller.client];
+    // ANCHOR_END: exercise-hand-over-execute
     // The result of an older request is no longer known.
     if (caller.id < latest.id) return lab::Error{lab::unknown};
     if (caller.id == latest.id) return AddOk{latest.count};
@@ -172,9 +170,8 @@ class Server : public lab::Node {
 
   void save_state() {
     save("albums", albums_);
-    // SOLUTION: hand-over
-    // STARTER:
-    //| save("answered", answered_);
+    // ANCHOR: exercise-hand-over-save_state
+    // ANCHOR_END: exercise-hand-over-save_state
     // Since step 1: one handler's saves are one transaction.
     save("outgoing", outgoing_);
     save("epochs", epochs_);
@@ -182,12 +179,12 @@ class Server : public lab::Node {
 
   ShardMap map_;
   std::map<std::size_t, Album> albums_;  // the shards that this server serves
-  // SOLUTION: hand-over
-  // STARTER:
-  //| std::map<std::string, Answer> answered_;  // by client
+  // ANCHOR: exercise-hand-over-Server
+  // ANCHOR_END: exercise-hand-over-Server
   // Since step 1: the frozen shards, and the latest epoch in which each shard was here.
   std::map<std::size_t, Transfer> outgoing_;
   std::map<std::size_t, int> epochs_;
 };
+// ANCHOR_END: Server
 
 void lab::define(Protocol& protocol) { protocol.add<Server>("server"); }

@@ -36,10 +36,10 @@ class Answer:  # a client's latest add, and its result
 @dataclass
 class Album:
     photos: list[int] = field(default_factory=list)
-    # SOLUTION: hand-over
+    # ANCHOR: exercise-hand-over-Album
     # By client. The table is part of the album, so it is saved and sent with the photos.
     answered: dict[str, Answer] = field(default_factory=dict)
-    # STARTER: nothing
+    # ANCHOR_END: exercise-hand-over-Album
 
 # The messages between the servers are yours to change.
 @dataclass
@@ -64,14 +64,14 @@ class Installed:
     shard: int
     epoch: int
 
+# ANCHOR: Server
 class Server(Node):
     def on_start(self) -> None:
         self.map = ShardMap(0, FIRST_OWNERS)
         # The shards that this server serves.
         self.albums = self.load("albums", dict[int, Album], {FIRST_OWNERS.index(self.id): Album()})
-        # SOLUTION: hand-over
-        # STARTER:
-        #| self.answered = self.load("answered", dict[str, Answer], dict[str, Answer]())  # by client
+        # ANCHOR: exercise-hand-over-on_start
+        # ANCHOR_END: exercise-hand-over-on_start
         # Since step 1: the frozen shards, and the latest epoch in which each shard was here.
         self.outgoing = self.load("outgoing", dict[int, Transfer], dict[int, Transfer]())
         self.epochs = self.load("epochs", list[int], [0, 0, 0])
@@ -79,9 +79,8 @@ class Server(Node):
 
     def save_state(self) -> None:
         self.save("albums", self.albums)
-        # SOLUTION: hand-over
-        # STARTER:
-        #| self.save("answered", self.answered)
+        # ANCHOR: exercise-hand-over-save_state
+        # ANCHOR_END: exercise-hand-over-save_state
         # Since step 1: one handler's saves are one transaction.
         self.save("outgoing", self.outgoing)
         self.save("epochs", self.epochs)
@@ -96,10 +95,9 @@ class Server(Node):
         album = self.albums[request.shard]
         if isinstance(request, Read):
             return ReadOk(album.photos)
-        # SOLUTION: hand-over
+        # ANCHOR: exercise-hand-over-execute
         answered = album.answered
-        # STARTER:
-        #| answered = self.answered
+        # ANCHOR_END: exercise-hand-over-execute
         latest = answered.get(caller.client)
         if latest is not None and caller.id <= latest.id:
             # The result of an older request is no longer known.
@@ -166,5 +164,6 @@ class Server(Node):
         if transfer is not None and transfer.epoch == installed.epoch:
             del self.outgoing[installed.shard]
             self.save_state()
+# ANCHOR_END: Server
 
 run({"server": Server})

@@ -8,13 +8,11 @@ type Reply = { type: "add_ok"; count: number } | { type: "read_ok"; photos: numb
 type ShardMap = { type: "shard_map"; version: number; owners: string[] }; // from the controller
 
 type Answered = Record<string, { id: number; count: number }>; // each client's latest add, and its result
-// SOLUTION: hand-over
+// ANCHOR: exercise-hand-over-Album
 // The table is part of the album, so it is saved and sent with the photos.
 type Album = { photos: number[]; answered: Answered };
 const emptyAlbum = (): Album => ({ photos: [], answered: {} });
-// STARTER:
-//| type Album = { photos: number[] };
-//| const emptyAlbum = (): Album => ({ photos: [] });
+// ANCHOR_END: exercise-hand-over-Album
 
 // The messages between the servers are yours to change.
 type Forward = { type: "forward"; caller: Caller; request: Request };
@@ -23,13 +21,13 @@ type Transfer = { type: "transfer"; shard: number; epoch: number; to: string; al
 type Installed = { type: "installed"; shard: number; epoch: number };
 type Message = ShardMap | Forward | Result | Transfer | Installed;
 
+// ANCHOR: Server
 class Server extends Node<Request, Message, Reply> {
   map: ShardMap = { type: "shard_map", version: 0, owners: FIRST_OWNERS };
   // The shards that this server serves.
   albums = this.load<Record<number, Album>>("albums", { [FIRST_OWNERS.indexOf(this.id)]: emptyAlbum() });
-  // SOLUTION: hand-over
-  // STARTER:
-  //| answered = this.load<Answered>("answered", {});
+  // ANCHOR: exercise-hand-over-Server
+  // ANCHOR_END: exercise-hand-over-Server
   // Since step 1: the frozen shards, and the latest epoch in which each shard was here.
   outgoing = this.load<Record<number, Transfer>>("outgoing", {});
   epochs = this.load<number[]>("epochs", [0, 0, 0]);
@@ -41,9 +39,8 @@ class Server extends Node<Request, Message, Reply> {
 
   saveState(): void {
     this.save("albums", this.albums);
-    // SOLUTION: hand-over
-    // STARTER:
-    //| this.save("answered", this.answered);
+    // ANCHOR: exercise-hand-over-saveState
+    // ANCHOR_END: exercise-hand-over-saveState
     // Since step 1: one handler's saves are one transaction.
     this.save("outgoing", this.outgoing);
     this.save("epochs", this.epochs);
@@ -60,10 +57,9 @@ class Server extends Node<Request, Message, Reply> {
   execute(caller: Caller, request: Request): Reply {
     const album = this.albums[request.shard];
     if (request.type === "read") return { type: "read_ok", photos: album.photos };
-    // SOLUTION: hand-over
+    // ANCHOR: exercise-hand-over-execute
     const answered = album.answered;
-    // STARTER:
-    //| const answered = this.answered;
+    // ANCHOR_END: exercise-hand-over-execute
     const latest = answered[caller.client];
     // The result of an older request is no longer known.
     if (latest && caller.id < latest.id) return { type: "error", code: UNKNOWN };
@@ -136,5 +132,6 @@ class Server extends Node<Request, Message, Reply> {
     this.saveState();
   }
 }
+// ANCHOR_END: Server
 
 run({ server: Server });

@@ -54,6 +54,7 @@ struct Saga {
   LAB_FIELDS(Saga, step, request)
 };
 
+// ANCHOR: Shop
 class Shop : public lab::Node {
  public:
   using Requests = std::variant<Order>;
@@ -110,7 +111,9 @@ class Shop : public lab::Node {
   std::map<int, Saga> sagas_;
   std::map<int, lab::Caller> callers_;
 };
+// ANCHOR_END: Shop
 
+// ANCHOR: Credits
 class Credits : public lab::Node {
  public:
   using Requests = std::variant<Read>;
@@ -157,6 +160,7 @@ class Credits : public lab::Node {
   // Since step 2: by order, whether it is paid. False is final.
   std::map<int, bool> paid_;
 };
+// ANCHOR_END: Credits
 
 void lab::define(Protocol& protocol) {
   protocol.add<Shop>("shop");

@@ -46,6 +46,7 @@ class Saga:
     request: Order
 
 
+# ANCHOR: Shop
 class Shop(Node):
     # Since step 1: load the saga log, and treat each of its steps as timed out.
     def on_start(self) -> None:
@@ -97,8 +98,10 @@ class Shop(Node):
         if step != "charge" and order in self.callers:
             caller = self.callers.pop(order)
             self.reply(caller, OrderOk(accepted=step == "print"))
+# ANCHOR_END: Shop
 
 
+# ANCHOR: Credits
 class Credits(Node):
     def on_start(self) -> None:
         self.balances = self.load("balances", dict[str, int], dict[str, int]())
@@ -143,6 +146,7 @@ class Credits(Node):
 
         self.balances[message.member] = balance + message.price
         self.save("balances", self.balances)
+# ANCHOR_END: Credits
 
 
 run({"shop": Shop, "credits": Credits})

@@ -13,6 +13,7 @@ type Message = Payment | { type: "print"; order: number } | Result;
 type Step = "charge" | "print" | "refund";
 type Saga = { step: Step; member: string; price: number };
 
+// ANCHOR: Shop
 class Shop extends Node<Order, Message, Reply> {
   // Since step 1: the saga log, and the members who are waiting for a reply.
   sagas = this.load<Record<number, Saga>>("sagas", {});
@@ -62,7 +63,9 @@ class Shop extends Node<Order, Message, Reply> {
     this.#callers.delete(order);
   }
 }
+// ANCHOR_END: Shop
 
+// ANCHOR: Credits
 class Credits extends Node<{ type: "read" }, Message, Reply> {
   balances = this.load<Record<string, number>>("balances", {});
   // Since step 2: by order, whether it is paid. False is final.
@@ -112,5 +115,6 @@ class Credits extends Node<{ type: "read" }, Message, Reply> {
     this.save("balances", this.balances);
   }
 }
+// ANCHOR_END: Credits
 
 run({ shop: Shop, credits: Credits });

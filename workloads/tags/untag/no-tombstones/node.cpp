@@ -27,6 +27,7 @@ struct ReadOk {
 
 using Entry = std::tuple<std::string, std::string, std::int64_t>;  // tag, node, count
 
+// ANCHOR: State-to-Phone
 struct State {
   std::set<Entry> adds;
   std::map<std::string, std::int64_t> seen;  // how many of each node's adds
@@ -100,5 +101,6 @@ class Phone : public lab::Node {
 
   State state_;
 };
+// ANCHOR_END: State-to-Phone
 
 void lab::define(Protocol& protocol) { protocol.add<Phone>(); }

@@ -38,6 +38,7 @@ class ReadOk:
 Entry = tuple[str, str, int]  # an add: its tag, its node, and its number at that node
 
 
+# ANCHOR: State
 @dataclass
 class State:
     adds: set[Entry] = field(default_factory=set)
@@ -45,8 +46,10 @@ class State:
 
     def unseen(self, adds: set[Entry]) -> set[Entry]:
         return {(tag, node, count) for tag, node, count in adds if count > self.seen.get(node, 0)}
+# ANCHOR_END: State
 
 
+# ANCHOR: Phone
 class Phone(Node):
     def on_start(self) -> None:
         self.state = self.load("state", State, State())
@@ -84,6 +87,7 @@ class Phone(Node):
         if state != self.state:
             self.state = state
             self.save("state", state)
+# ANCHOR_END: Phone
 
 
 run(Phone)

@@ -6,6 +6,7 @@ type Reply = { type: "add_ok" | "remove_ok" } | { type: "read_ok"; tags: string[
 type Add = [tag: string, node: string, count: number];
 type State = { type: "state"; adds: Add[]; seen: Record<string, number> }; // how many of each node's adds
 
+// ANCHOR: has-to-Phone
 function has(state: State, add: Add): boolean {
   return state.adds.some((other) => String(other) === String(add)); // === does not compare the contents of arrays
 }
@@ -63,5 +64,6 @@ class Phone extends Node<Request, State, Reply> {
     return { adds: this.state.adds, seen: this.state.seen };
   }
 }
+// ANCHOR_END: has-to-Phone
 
 run(Phone);

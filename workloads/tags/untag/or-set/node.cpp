@@ -1,7 +1,6 @@
-// SOLUTION: untag
+// ANCHOR: exercise-untag-intro
 // Each node gossips all adds and the IDs of the removed ones, and merges both by union.
-// STARTER:
-//| // Each node gossips its set of tags, and merges two sets by taking their union.
+// ANCHOR_END: exercise-untag-intro
 #include "node_support.hpp"
 
 struct Add {
@@ -26,17 +25,14 @@ struct ReadOk {
   LAB_FIELDS(ReadOk, tags)
 };
 
-// SOLUTION: untag
+// ANCHOR: State-to-Phone
+// ANCHOR: exercise-untag-State
 struct State {
   std::map<std::string, std::string> adds;  // the tag of each add, by the add's unique ID
   std::set<std::string> removed;            // IDs of adds
   LAB_FIELDS(State, adds, removed)
 };
-// STARTER:
-//| struct State {
-//|   std::set<std::string> tags;
-//|   LAB_FIELDS(State, tags)
-//| };
+// ANCHOR_END: exercise-untag-State
 
 class Phone : public lab::Node {
  public:
@@ -53,7 +49,7 @@ class Phone : public lab::Node {
     set_timer("gossip", 200);
   }
 
-  // SOLUTION: untag
+  // ANCHOR: exercise-untag-on_request
   void on_request(const lab::Caller& caller, const Read&) {
     ReadOk result;
     for (const auto& [add_id, tag] : state_.adds) {
@@ -61,40 +57,36 @@ class Phone : public lab::Node {
     }
     reply(caller, result);
   }
-  // STARTER:
-  //|void on_request(const lab::Caller& caller, const Read&) { reply(caller, ReadOk{state_.tags}); }
+  // ANCHOR_END: exercise-untag-on_request
 
   void on_request(const lab::Caller& caller, const Add& add) {
-    // SOLUTION: untag
+    // ANCHOR: exercise-untag-on_request_2
     // The saved adds only grow, so this node never uses a number twice.
     const std::string add_id = id + ":" + std::to_string(state_.adds.size() + 1);
     State next = state_;
     next.adds[add_id] = add.tag;
     store(next);
-    // STARTER:
-    //| on_message(id, State{{add.tag}});
+    // ANCHOR_END: exercise-untag-on_request_2
     reply(caller, AddOk{});
   }
 
   void on_request(const lab::Caller& caller, const Remove& remove) {
     State next = state_;
-    // SOLUTION: untag
+    // ANCHOR: exercise-untag-on_request_3
     for (const auto& [add_id, tag] : state_.adds) {
       if (tag == remove.tag) next.removed.insert(add_id);
     }
-    // STARTER:
-    //| next.tags.erase(remove.tag);
+    // ANCHOR_END: exercise-untag-on_request_3
     store(next);
     reply(caller, RemoveOk{});
   }
 
   void on_message(const std::string& /*sender*/, const State& theirs) {
     State next = state_;
-    // SOLUTION: untag
+    // ANCHOR: exercise-untag-on_message
     next.adds.insert(theirs.adds.begin(), theirs.adds.end());
     next.removed.insert(theirs.removed.begin(), theirs.removed.end());
-    // STARTER:
-    //| next.tags.insert(theirs.tags.begin(), theirs.tags.end());
+    // ANCHOR_END: exercise-untag-on_message
     store(next);
   }
 
@@ -108,5 +100,6 @@ class Phone : public lab::Node {
 
   State state_;
 };
+// ANCHOR_END: State-to-Phone
 
 void lab::define(Protocol& protocol) { protocol.add<Phone>(); }

@@ -1,7 +1,6 @@
-# SOLUTION: untag
+# ANCHOR: exercise-untag-intro
 """Each node gossips all adds and the IDs of the removed ones, and merges both by union."""
-# STARTER:
-#| """Each node gossips its set of tags, and merges two sets by taking their union."""
+# ANCHOR_END: exercise-untag-intro
 
 from dataclasses import dataclass, field
 
@@ -38,15 +37,17 @@ class ReadOk:
     tags: list[str]
 
 
+# ANCHOR: State
 @dataclass
 class State:
-    # SOLUTION: untag
+    # ANCHOR: exercise-untag-State
     adds: dict[str, str] = field(default_factory=dict)  # the tag of each add, by the add's unique ID
     removed: set[str] = field(default_factory=set)  # IDs of adds
-    # STARTER:
-    #| tags: set[str] = field(default_factory=set)
+    # ANCHOR_END: exercise-untag-State
+# ANCHOR_END: State
 
 
+# ANCHOR: Phone
 class Phone(Node):
     def on_start(self) -> None:
         self.state = self.load("state", State, State())
@@ -56,7 +57,7 @@ class Phone(Node):
         self.send(self.peers[self.random(0, len(self.peers) - 1)], self.state)
         self.set_timer("gossip", 200)
 
-    # SOLUTION: untag
+    # ANCHOR: exercise-untag-on_request
     def on_request(self, caller: Caller, request: Add | Remove | Read) -> None:
         adds, removed = self.state.adds, self.state.removed
         match request:
@@ -77,25 +78,13 @@ class Phone(Node):
         adds = self.state.adds | theirs.adds
         removed = self.state.removed | theirs.removed
         self.store(State(adds, removed))
-    # STARTER:
-    #| def on_request(self, caller: Caller, request: Add | Remove | Read) -> None:
-    #|     match request:
-    #|         case Add(tag):
-    #|             self.store(State(self.state.tags | {tag}))
-    #|             self.reply(caller, AddOk())
-    #|         case Remove(tag):
-    #|             self.store(State(self.state.tags - {tag}))
-    #|             self.reply(caller, RemoveOk())
-    #|         case Read():
-    #|             self.reply(caller, ReadOk(sorted(self.state.tags)))
-    #|
-    #| def on_message(self, sender: str, theirs: State) -> None:
-    #|     self.store(State(self.state.tags | theirs.tags))
+    # ANCHOR_END: exercise-untag-on_request
 
     def store(self, state: State) -> None:
         if state != self.state:
             self.state = state
             self.save("state", state)
+# ANCHOR_END: Phone
 
 
 run(Phone)

@@ -1,27 +1,27 @@
-// SOLUTION: untag
+// ANCHOR: exercise-untag-intro
 // Each node gossips all adds and the IDs of the removed ones, and merges both by union.
-// STARTER:
-//| // Each node gossips its set of tags, and merges two sets by taking their union.
+// ANCHOR_END: exercise-untag-intro
 import { type Caller, Node, run } from "./node_support.ts";
 
 type Request = { type: "add" | "remove"; tag: string } | { type: "read" };
 type Reply = { type: "add_ok" | "remove_ok" } | { type: "read_ok"; tags: string[] };
-// SOLUTION: untag
+// ANCHOR: exercise-untag-State
+// ANCHOR: State
 type State = {
   type: "state";
   adds: Record<string, string>; // the tag of each add, by the add's unique ID
   removed: string[]; // IDs of adds
 };
+// ANCHOR_END: State
 
 const union = (a: string[], b: string[]): string[] => [...new Set([...a, ...b])];
-// STARTER:
-//| type State = { type: "state"; tags: string[] };
+// ANCHOR_END: exercise-untag-State
 
+// ANCHOR: Phone
 class Phone extends Node<Request, State, Reply> {
-  // SOLUTION: untag
+  // ANCHOR: exercise-untag-Phone
   state: State = { type: "state", adds: {}, removed: [] };
-  // STARTER:
-  //| state: State = { type: "state", tags: [] };
+  // ANCHOR_END: exercise-untag-Phone
 
   onStart(): void {
     this.state = this.load("state", this.state);
@@ -34,7 +34,7 @@ class Phone extends Node<Request, State, Reply> {
   }
 
   onRequest(caller: Caller, request: Request): void {
-    // SOLUTION: untag
+    // ANCHOR: exercise-untag-onRequest
     if (request.type === "read") {
       this.reply(caller, { type: "read_ok", tags: this.tags() });
       return;
@@ -49,18 +49,11 @@ class Phone extends Node<Request, State, Reply> {
       const observed = ids.filter((id) => adds[id] === request.tag);
       this.store({ type: "state", adds, removed: union(removed, observed) });
     }
-    // STARTER:
-    //| if (request.type === "read") {
-    //|   this.reply(caller, { type: "read_ok", tags: this.state.tags });
-    //|   return;
-    //| }
-    //| const tags = this.state.tags.filter((tag) => tag !== request.tag);
-    //| if (request.type === "add") tags.push(request.tag);
-    //| this.store({ type: "state", tags });
+    // ANCHOR_END: exercise-untag-onRequest
     this.reply(caller, { type: `${request.type}_ok` });
   }
 
-  // SOLUTION: untag
+  // ANCHOR: exercise-untag-onMessage
   onMessage(_sender: string, theirs: State): void {
     const adds = { ...this.state.adds, ...theirs.adds };
     const removed = union(this.state.removed, theirs.removed);
@@ -74,10 +67,7 @@ class Phone extends Node<Request, State, Reply> {
     }
     return [...present];
   }
-  // STARTER:
-  //| onMessage(_sender: string, theirs: State): void {
-  //|   this.store({ type: "state", tags: [...new Set([...this.state.tags, ...theirs.tags])] });
-  //| }
+  // ANCHOR_END: exercise-untag-onMessage
 
   store(state: State): void {
     if (JSON.stringify(state) !== JSON.stringify(this.state)) this.save("state", state);
@@ -85,11 +75,11 @@ class Phone extends Node<Request, State, Reply> {
   }
 
   view(): unknown {
-    // SOLUTION: untag
+    // ANCHOR: exercise-untag-view
     return { tags: this.tags(), adds: this.state.adds, removed: this.state.removed };
-    // STARTER:
-    //| return { tags: this.state.tags };
+    // ANCHOR_END: exercise-untag-view
   }
 }
+// ANCHOR_END: Phone
 
 run(Phone);

@@ -41,6 +41,7 @@ struct Abort {
   LAB_FIELDS(Abort, order)
 };
 
+// ANCHOR: Shop
 class Shop : public lab::Node {
  public:
   using Requests = std::variant<Order>;
@@ -97,7 +98,9 @@ class Shop : public lab::Node {
   std::map<int, Undecided> voting_;  // by order
   std::set<int> committed_;
 };
+// ANCHOR_END: Shop
 
+// ANCHOR: Participant
 class Participant : public lab::Node {
  public:
   using Requests = std::variant<Read>;
@@ -154,6 +157,7 @@ class Participant : public lab::Node {
   std::map<int, int> prepared_;   // by order, the item that is held for it
   std::map<int, int> committed_;  // by order, the item that it got
 };
+// ANCHOR_END: Participant
 
 void lab::define(Protocol& protocol) {
   protocol.add<Shop>("shop");

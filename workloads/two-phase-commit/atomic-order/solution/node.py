@@ -38,6 +38,7 @@ class Commit(Message): ...
 class Abort(Message): ...
 
 
+# ANCHOR: Shop
 class Shop(Node):
     def on_start(self) -> None:
         self.voting: dict[int, tuple[Caller, set[str]]] = {}  # for each undecided order, who has voted yes
@@ -84,8 +85,10 @@ class Shop(Node):
     def on_timer(self, name: str) -> None:
         if int(name) in self.voting:
             self.decide(int(name), commit=False)
+# ANCHOR_END: Shop
 
 
+# ANCHOR: Participant
 class Participant(Node):
     def on_start(self) -> None:
         self.prepared: dict[int, int] = {}  # by order, the item that is held for it
@@ -123,6 +126,7 @@ class Participant(Node):
         if int(name) in self.prepared:
             self.send(SHOP, Yes(int(name)))
             self.set_timer(name, 1000)
+# ANCHOR_END: Participant
 
 
 run({"shop": Shop, "credits": Participant, "stock": Participant})

@@ -9,6 +9,7 @@ type Message =
   | { type: "prepare"; order: number; item: number }
   | { type: "yes" | "no" | "commit" | "abort"; order: number };
 
+// ANCHOR: Shop
 class Shop extends Node<Order, Message, Reply> {
   voting: Record<number, string[]> = {}; // for each undecided order, who has voted yes
   committed: number[] = [];
@@ -58,7 +59,9 @@ class Shop extends Node<Order, Message, Reply> {
     if (name in this.voting) this.decide(Number(name), false);
   }
 }
+// ANCHOR_END: Shop
 
+// ANCHOR: Participant
 class Participant extends Node<{ type: "read" }, Message, Reply> {
   prepared: Record<number, number> = {}; // by order, the item that is held for it
   committed: Record<number, number> = {}; // by order, the item that it got
@@ -99,5 +102,6 @@ class Participant extends Node<{ type: "read" }, Message, Reply> {
     this.setTimer(name, 1000);
   }
 }
+// ANCHOR_END: Participant
 
 run({ shop: Shop, credits: Participant, stock: Participant });

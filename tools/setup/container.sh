@@ -191,7 +191,7 @@ pass_on() { # pass_on SIGNAL: Docker does not, when there is no terminal
 visit() { # visit COMMAND ARGUMENTS...: runs it in the container, returns its status
   local owner place flags=(-i) variable arguments=() status interrupted=
   if [ -t 0 ] && [ -t 1 ] && [ -t 2 ]; then flags=(-i -t); fi
-  for variable in TERM NO_COLOR LAB_ALLOW_HOSTS http_proxy https_proxy no_proxy; do
+  for variable in TERM NO_COLOR LAB_ALLOW_HOSTS LAB_RESULTS http_proxy https_proxy no_proxy; do
     [ -z "${!variable:-}" ] || flags+=(--env "$variable")
   done
   flags+=(--env "LAB_HOST_ROOT=$LAB_ROOT" --env "CMAKE_BUILD_PARALLEL_LEVEL=$requested_jobs")

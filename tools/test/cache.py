@@ -16,9 +16,11 @@ def hash_of(*values: object) -> str:
 
 
 class Cache:
+    """Runs with different values of LAB_RESULTS do not see each other's records."""
+
     def __init__(self, name: str) -> None:
         home = os.environ.get("XDG_CACHE_HOME") or os.path.expanduser("~/.cache")
-        self._folder = Path(home, "distributed-systems-course", name)
+        self._folder = Path(home, "distributed-systems-course", os.environ.get("LAB_RESULTS", "") + name)
         self._has_warned = False
         for file in self._folder.glob("*"):
             with contextlib.suppress(OSError):

@@ -20,10 +20,10 @@ class Project(unittest.TestCase):
             (self.root / name).parent.mkdir(parents=True, exist_ok=True)
             (self.root / name).write_text(text)
 
-    def start(self, *arguments):
-        environment = os.environ | {"LAB_ROOT": str(self.root), "XDG_CACHE_HOME": str(self.home / "cache")}
-        environment.pop("LAB_STATE", None)
-        return subprocess.Popen([ROOT / "tools/test/run", *arguments], env=environment | self.variables, text=True,
+    def start(self, *arguments, program=ROOT / "tools/test/run"):
+        environment = {name: value for name, value in os.environ.items() if name not in ("LAB_STATE", "LAB_RESULTS")}
+        environment |= {"LAB_ROOT": str(self.root), "XDG_CACHE_HOME": str(self.home / "cache")}
+        return subprocess.Popen([program, *arguments], env=environment | self.variables, text=True,
                                 stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
 
     def run_parts(self, *arguments):

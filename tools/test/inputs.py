@@ -86,7 +86,7 @@ class Inputs:
 
     def _is_claimed(self, name: str, path: str) -> bool:
         part = self._parts[name]
-        lines = [part.release, *(line for line in part.inputs if EVERYTHING not in line)]
+        lines = [line for line in part.inputs if EVERYTHING not in line]
         return any(matches(path, line) for line in lines) or path in (self._built_from[name] or ())
 
     def _is_read(self, name: str, path: str) -> bool:
@@ -95,7 +95,7 @@ class Inputs:
             return False
         if not (part.inputs or part.targets) or self._built_from[name] is None or self._claims(name, path):
             return True
-        if any(matches(path, line) for line in part.inputs):
+        if any(matches(path, line) for line in (part.release, *part.inputs)):
             return True
         return not any(self._claims(other, path) for other in self._parts)
 

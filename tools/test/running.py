@@ -13,6 +13,7 @@ from parts import Part
 from progress import Progress, last_lines
 
 SKIPPED_STATUS = 77
+JOBS = str(os.cpu_count() or 1)
 CLEANUP_S = 30  # for a stopped command to remove its containers, mounts and servers
 interrupted = threading.Event()  # Ctrl-C reaches only the main thread, which tells the others through this
 
@@ -49,9 +50,13 @@ def stop(process: "subprocess.Popen[bytes]") -> None:
         process.wait()
 
 
+def as_typed(command: list[str]) -> str:
+    return " ".join(command).strip().replace("{lab}", "./lab").replace("{jobs}", JOBS)
+
+
 def run_command(command: list[str], part: Part, progress: Progress, deadline: float) -> int | None:
     """Returns its exit status, or None if it was stopped at the deadline."""
-    values = {"{lab}": os.path.abspath("build/release/tools/lab/lab"), "{jobs}": str(os.cpu_count() or 1)}
+    values = {"{lab}": os.path.abspath("build/release/tools/lab/lab"), "{jobs}": JOBS}
     words = [values.get(word, word) for word in command]
     environment = os.environ | {"LAB_SKIPS": str(skips_of(part))}
     with log_of(part).open("ab", buffering=0) as log:
@@ -69,7 +74,7 @@ def run_command(command: list[str], part: Part, progress: Progress, deadline: fl
                 return status if status >= 0 else 128 - status
             if interrupted.is_set():
                 raise KeyboardInterrupt
-            progress.show(" ".join(command))
+            progress.show(as_typed(command))
         return None
     finally:
         if process.returncode is None:
@@ -92,7 +97,7 @@ def run_part(part: Part, since: str, deadline: float) -> Outcome:
         elif status == SKIPPED_STATUS:
             outcome.verdict, outcome.reason = "failed" if part.required else "skipped", last_lines(log)[-1]
         elif status != 0:
-            outcome.verdict, outcome.reason = "failed", f"exit status {status} of: {' '.join(command).strip()}"
+            outcome.verdict, outcome.reason = "failed", f"exit status {status} of: {as_typed(command)}"
         if status != 0:
             break
     outcome.skipped_tests = dict(line.partition("\t")[::2] for line in last_lines(skips_of(part)))

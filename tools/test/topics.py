@@ -31,7 +31,7 @@ def system_in(folder: Path) -> Topic:
 
 
 def topics_named(word: str, root: Path) -> list[Topic]:
-    """All of a kind. Any other word is a topic that owns no file."""
+    """All of a kind, or `pages`, which owns every chapter. Any other word is a topic that owns no file."""
     match word:
         case "system":
             return [system_in(file.parent) for file in sorted(root.glob("examples/*/system.toml"))]
@@ -41,5 +41,7 @@ def topics_named(word: str, root: Path) -> list[Topic]:
         case "chapter":
             pages = sorted(file.relative_to(root / "src").as_posix() for file in root.glob("src/**/*.md"))
             return [Topic(page, (f"src/{page}",)) for page in pages if page != "SUMMARY.md"]
+        case "pages":
+            return [Topic(word, tuple(chapter.prefixes[0] for chapter in topics_named("chapter", root)))]
         case _:
             return [Topic(word)]

@@ -1,5 +1,6 @@
 """Which parts a change selects, and which results are remembered."""
 
+import contextlib
 import os
 import re
 import shutil
@@ -7,6 +8,7 @@ import signal
 import sys
 import time
 import unittest
+from pathlib import Path
 
 from project import ROOT, Project
 
@@ -109,8 +111,8 @@ inputs lib/
 run true
 part package of everything
 minutes 2
-inputs examples/ lib/
-release packaging/
+inputs examples/ lib/ packaging/
+release packaging/ installer
 run true
 """
 
@@ -155,6 +157,13 @@ run true
         self.assertRegex(self.run_parts("--changed")[1], "left out.*: package")
         self.commit({})
         self.assertEqual(self.after({"packaging/script": ""}), ["package"])
+
+    def test_a_release_line_does_not_take_a_file_from_the_other_parts(self):
+        self.assertEqual(self.after({"installer": ""}), ["bugs", "package"])
+
+    def test_a_chapter_selects_only_the_topic_pages(self):
+        self.commit({"tools/test/parts.txt": "part bugs x\neach system pages\ninputs examples/ src/\n"})
+        self.assertEqual(self.after({"src/one/chapter.md": ""}), ["bugs:pages"])
 
 
 class Remembered(Checkout):
@@ -265,22 +274,45 @@ class TimeLimit(Checkout):
 
 
 class OurParts(unittest.TestCase):
-    def setUp(self):
+    @classmethod
+    def setUpClass(cls):
         sys.path.insert(0, str(ROOT / "tools/test"))
         import inputs
         import parts
 
-        self.inputs, self.parts = inputs, parts
+        cls.enterClassContext(contextlib.chdir(ROOT))
+        cls.inputs, cls.our_parts = inputs, parts.read_parts(Path())
+        cls.our_inputs = inputs.Inputs(cls.our_parts)
 
     def test_every_part_has_a_duration_and_the_required_ones_fit_into_55_minutes(self):
-        parts = self.parts.read_parts(ROOT)
+        parts = self.our_parts
         text = (ROOT / "tools/test/parts.txt").read_text()
         self.assertEqual(re.findall(r"(?m)^part (\S+) .*\nminutes ", text), [part.name for part in parts])
         self.assertLess(sum(part.in_slices()[0].minutes for part in parts if part.quick or part.required), 55)
 
+    def readers(self, file):
+        """The parts that a change of the file selects."""
+        return {part.name for part in self.our_parts if self.our_inputs.is_affected(part, {file})}
+
+    def test_the_entry_point_the_setup_and_the_lock_files_select_every_part(self):
+        every_part = {part.name for part in self.our_parts}
+        for file in ("lab", "package-lock.json", *self.inputs.listed_by_git("ls-files", "tools/setup")):
+            self.assertEqual(every_part - self.readers(file), set(), file)
+        self.assertLessEqual({"lint", "site", "web", "browser", "package"}, self.readers("web/package-lock.json"))
+
+    def test_a_chapter_selects_the_parts_that_read_chapters(self):
+        expected = {"pages", "workloads", "exercises", "site", "web", "browser", "postgres", "compose"}
+        self.assertLessEqual(expected, self.readers("src/transactions/01-outbox.md"))
+
+    def test_a_document_that_a_test_names_selects_a_part_that_runs_the_test(self):
+        documents = self.inputs.listed_by_git("ls-files", "*.md")
+        for test in self.inputs.listed_by_git("ls-files", "tests/*/test_*.py", ":!tests/docs"):
+            for document in documents.intersection(re.findall(r'"(\S+\.md)"', Path(test).read_text())):
+                self.assertIn(Path(test).parent.name, self.readers(document), f"{test} reads {document}")
+
     def test_every_pattern_matches_a_file(self):
         files = self.inputs.git("-C", str(ROOT), "ls-files", "--cached", "--others", "--exclude-standard").splitlines()
-        lines = [line for part in self.parts.read_parts(ROOT) for line in (*part.inputs, part.ignores, part.release)]
+        lines = [line for part in self.our_parts for line in (*part.inputs, part.ignores, part.release)]
         patterns = {word.lstrip("!") for line in lines for word in line}
         unused = [word for word in patterns if not any(self.inputs.matches(file, [word]) for file in files)]
         self.assertEqual(unused, [])

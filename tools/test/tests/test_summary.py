@@ -151,6 +151,10 @@ class Summary(Project):
             self.write({"seen": ""})
         self.assertEqual(len(shown.rstrip()), 120)
 
+    def test_a_command_is_shown_as_a_user_would_type_it(self):
+        self.write({"tools/test/parts.txt": "part style formats\nrun {lab} fmt --check\n"})
+        self.assertIn("of: ./lab fmt --check", self.run_parts()[1])
+
     def test_a_program_that_is_not_there_is_a_failure(self):
         status, shown = self.run_parts("missing")
         self.assertEqual(status, 1)

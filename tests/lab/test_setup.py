@@ -62,6 +62,19 @@ class Missing(Machine):
             shown = subprocess.run(["bash", "-c", script], capture_output=True, check=True).stdout
             self.assertRegex(shown.decode(), f"^{before}€{{18,20}}\n$")
 
+    def test_a_step_shows_the_last_line_that_has_text_and_no_colors(self):
+        log = self.root / "log"
+        log.write_text("first\n\033[91mStep 3 of 9\n\033[0m")
+        script = f". '{self.root}/tools/setup/say.sh'; last_words '{log}'"
+        self.assertEqual(subprocess.check_output(["bash", "-c", script], text=True), "Step 3 of 9\n")
+
+    def test_a_forwarder_binds_to_the_ipv4_address_of_a_container_that_has_two(self):
+        self.stub("hostname", "echo fd00::2 172.17.0.2")
+        self.stub("socat", 'echo "$1"')
+        script = f""". '{self.root}/tools/setup/container_ports.sh'; bash -c "$forward" 127.0.0.1 4100"""
+        shown = subprocess.check_output(["bash", "-c", script], text=True, env=self.environment)
+        self.assertEqual(shown, "TCP-LISTEN:4100,bind=172.17.0.2,fork,reuseaddr\n")
+
     def test_help_and_doctor_install_nothing(self):
         self.be_debian()
         self.assertIn("./lab up", self.lab("--help").stdout)
@@ -234,6 +247,10 @@ class Asking(Machine):
         shown = self.lab("bench", "consensus", "--rounds", "1").stderr
         self.assertIn("etcd-server", self.installs()[-1])
         self.assertIn("systemctl disable --now etcd", shown)
+
+    def test_every_service_that_debian_starts_is_announced(self):
+        shown = self.lab("test", "engines", "real").stderr
+        self.assertIn("systemctl disable --now etcd nats-server nginx\n", shown)
 
     def test_the_book_is_installed_first(self):
         self.lab("up")

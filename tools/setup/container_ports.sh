@@ -4,9 +4,12 @@
 # shellcheck shell=bash
 # shellcheck disable=SC2086,SC2154  # lists of ports and ids; container.sh sets $container and $image
 
+# Prints a container's external IPv4 address. On a bridge with IPv6, hostname prints two addresses.
+own_address='hostname -i | tr " " "\n" | grep -m 1 -v :'
+
 # bash -c "$forward" ADDRESS PORT... passes what arrives at a container's external address on to ADDRESS.
 # shellcheck disable=SC2016
-forward='for port; do socat "TCP-LISTEN:$port,bind=$(hostname -i),fork,reuseaddr" "TCP:$0:$port" & done; wait'
+forward='for port; do socat "TCP-LISTEN:$port,bind=$('$own_address'),fork,reuseaddr" "TCP:$0:$port" & done; wait'
 
 ports_to_publish() { # ports_to_publish COMMAND ARGUMENTS...: a line "PORT,... [SYSTEM]" for each forwarder
   local named
@@ -30,7 +33,7 @@ ports_to_publish() { # ports_to_publish COMMAND ARGUMENTS...: a line "PORT,... [
 forwarders() { docker ps --quiet --filter "label=lab.checkout=$LAB_ROOT" "$@"; }
 
 open_ports() { # open_ports COMMAND ARGUMENTS...
-  local line ports name port published owner=$$ words
+  local line ports name port published owner=$$ address words
   for line in $(ports_to_publish "$@" | tr ' ' :); do
     IFS=: read -r ports name <<<"$line"
     [ "$1" != up ] || owner=$name
@@ -42,8 +45,9 @@ open_ports() { # open_ports COMMAND ARGUMENTS...
     done
     # The servers listen on the container's own 127.0.0.1, which takes a second hop.
     docker exec --detach "$container" bash -c "$forward" 127.0.0.1 ${ports//,/ }
+    address=$(docker exec "$container" bash -c "$own_address")
     words=$(docker run --detach --label "lab.checkout=$LAB_ROOT" --label "lab.owner=$owner" --label "lab.ports=$ports" \
-      "${published[@]}" "$image" bash -c "$forward" "$(docker exec "$container" hostname -i)" ${ports//,/ } 2>&1) ||
+      "${published[@]}" "$image" bash -c "$forward" "$address" ${ports//,/ } 2>&1) ||
       fail "the container could not be started: $words"
   done
 }

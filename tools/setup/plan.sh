@@ -7,18 +7,8 @@ downloads_of_engines='Then, into this folder only: nats-py, aiohttp and msgspec 
 downloads_of_recipes='Then, into this folder only: psycopg, redis-py and confluent-kafka from PyPI.'
 downloads_of_kafka='Then, into this folder only: Kafka (43 MB) from Maven Central.'
 
-services_of_queues='Debian starts beanstalkd, Redis and RabbitMQ as services once they are installed. The bench does
-not use those: sudo systemctl disable --now beanstalkd redis-server rabbitmq-server stops them.'
-service_of_etcd='Debian starts etcd as a service once it is installed. The bench does not use that one:
-sudo systemctl disable --now etcd stops it.'
-service_of_nats='Debian may start NATS as a service once it is installed. The course does not use that service:
-sudo systemctl disable --now nats-server stops it.'
-service_of_postgres='Debian starts PostgreSQL as a service once it is installed. The course does not use that service:
-sudo systemctl disable --now postgresql stops it.'
-service_of_redis='Debian starts Redis as a service once it is installed. The course does not use that service:
-sudo systemctl disable --now redis-server stops it.'
-service_of_nginx='Debian starts nginx on port 80 once it is installed. The tests do not use that service:
-sudo systemctl disable --now nginx stops it.'
+# The packages whose service Debian starts on installation. Each service is named after its package, except etcd's.
+servers='beanstalkd redis-server rabbitmq-server etcd-server nats-server nginx postgresql'
 
 # Sets $as_root to what goes before a command that needs root.
 # shellcheck disable=SC2034  # packages.sh uses it
@@ -73,6 +63,16 @@ say_downloads() { # say_downloads SET...
   case " $* " in *" kafka "*) say "$downloads_of_kafka" ;; esac
 }
 
+say_services() { # say_services PACKAGE...
+  local name services=''
+  for name in $servers; do
+    case " $* " in *" $name "*) services="$services ${name/etcd-server/etcd}" ;; esac
+  done
+  [ -n "$services" ] || return 0
+  say "Debian starts a network service for each of these once it is installed:$services."
+  say "The course does not use those services. To stop them: sudo systemctl disable --now$services"
+}
+
 # plan_packages SET...: shows what is missing, and asks once. Afterwards install_packages SET may be
 # called set by set, so that what a reader sees first need not wait for the rest.
 plan_packages() {
@@ -82,13 +82,7 @@ plan_packages() {
   while read -r _ names _; do packages="$packages $(candidate_of "$names")"; done <<<"$rows"
   show_plan "$rows" "$packages"
   say_downloads "$@"
-  case $packages in
-    *beanstalkd* | *rabbitmq-server*) say "$services_of_queues" ;;
-    *redis-server*) say "$service_of_redis" ;;
-    *etcd-server*) say "$service_of_etcd" ;;
-    *nats-server*) say "$service_of_nats" ;;
-    *nginx*) say "$service_of_nginx" ;;
-  esac
-  case $packages in *postgresql*) say "$service_of_postgres" ;; esac
+  # shellcheck disable=SC2086  # a list of names
+  say_services $packages
   ask "Install them?" || fail "nothing was installed." "Run the command again when you are ready."
 }

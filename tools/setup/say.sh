@@ -20,10 +20,11 @@ ask() { # ask QUESTION: yes unless the answer begins with n; no terminal means y
   case $answer in [nN]*) return 1 ;; *) return 0 ;; esac
 }
 
-# The beginning of a log's last line, without a character that is cut in two. Of Ninja's lines, which
+# The beginning of a log's last line with text, without colors or a character that is cut in two. Of Ninja's lines, which
 # name what is done, only how far it is.
 last_words() { # last_words LOG
-  tail -n 1 "$1" 2>/dev/null | tr -d '\r\033' |
+  tail -n 5 "$1" 2>/dev/null | LC_ALL=C sed $'s/\033\\[[0-9;?]*[A-Za-z]//g' | LC_ALL=C tr -d '\r\033' |
+    LC_ALL=C grep -a '[^ ]' | tail -n 1 |
     LC_ALL=C sed 's/^\[\([0-9]*\)\/\([0-9]*\)\].*/\1 of \2/' | cut -b 1-60 |
     LC_ALL=C sed $'s/[\xc0-\xff][\x80-\xbf]*$//'
 }

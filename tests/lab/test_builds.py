@@ -122,6 +122,11 @@ class Builds(unittest.TestCase):
         self.assertIn("error: it is wrong", shown)
         self.assertEqual(self.systems(), {"second": "ready"})
 
+    def test_up_in_the_foreground_shows_what_is_built_ahead(self):
+        self.may("one", "two")
+        up = self.start(PROGRAM, "up")
+        self.assertTrue(any("building sim_one" in line for line in up.stderr))
+
     def test_afterwards_the_simulator_and_the_rest_are_built_ahead(self):
         self.may("one", "two", "sim_one")
         self.lab("up", "-d")

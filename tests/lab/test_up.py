@@ -453,6 +453,17 @@ class Deaths(LabTest):
             system("web", server("front", "FAKE serve {port}"), client("one", "FAKE talk")),
         )
 
+    def test_only_named_systems_show_their_logs(self):
+        self.use_systems(system("web", client("one", "FAKE hello")))
+        for names in (["web"], []):
+            running = self.in_foreground(*names)
+            wait_for(lambda: self.lab_ok("logs").count("hello") == 1, "the first greeting")
+            self.lab_ok("restart", "one")
+            wait_for(lambda: self.lab_ok("logs").count("hello") == 2, "the second greeting")
+            running.send_signal(signal.SIGINT)
+            wait_for(lambda: "Everything is stopped.\n" in self.shown, "the last line of up")
+            self.assertEqual(any("hello" in line for line in self.shown), bool(names))
+
     def test_ctrl_c_stops_everything_cleanly(self):
         running = self.in_foreground("web")
         pids = [process["pid"] for process in self.processes().values()]

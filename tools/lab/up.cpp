@@ -8,6 +8,7 @@
 
 #include <algorithm>
 #include <array>
+#include <functional>
 #include <thread>
 #include <tuple>
 
@@ -295,18 +296,40 @@ class Arrival {
   bool any_ = false;
 };
 
-// Shows the logs until everything is stopped, by Ctrl-C here or by another command.
-int stay(const Paths& paths) {
+// Shows how far the builds in the background are, for as long as `goes_on` says so.
+void follow_builds(const Paths& paths, const std::function<bool()>& goes_on) {
+  Progress progress;
+  while (goes_on()) {
+    const std::string ahead = what_runs(paths).ahead;
+    if (ahead.empty()) {
+      progress.clear();
+    } else {
+      progress.tell("building " + ahead);
+    }
+    std::this_thread::sleep_for(look_interval);
+  }
+  progress.clear();
+}
+
+// Waits until everything is stopped, by Ctrl-C here or by another command. The logs of all systems
+// together would scroll their addresses away within seconds, so only named systems show theirs.
+int stay(const Paths& paths, bool shows_logs) {
   const Identity supervisor = read_record(paths.run).value_or(RunRecord{}).supervisor;
   int ends = 0;
-  show("\nTheir logs follow. Ctrl-C stops everything.\n\n");
-  follow_all_logs(paths, 0, [&] {
+  const auto goes_on = [&] {
     if (const int now = end_requests(); now != ends) {
       ends = now;
       signal_group(supervisor, SIGTERM);
     }
     return is_up(paths.run);
-  });
+  };
+  if (shows_logs) {
+    show("\nTheir logs follow. Ctrl-C stops everything.\n\n");
+    follow_all_logs(paths, 0, goes_on);
+  } else {
+    show("\n./lab logs -f in another terminal follows the logs. Ctrl-C stops everything.\n\n");
+    follow_builds(paths, goes_on);
+  }
   show("\nEverything is stopped.\n");
   return 0;
 }
@@ -360,7 +383,7 @@ int up(const Paths& paths, UpOptions options) {
   Arrival arrival(paths, systems, before);
   const int status = arrival.wait();
   if (!arrival.any()) return status;
-  if (*ours && !options.detach) return std::max(status, stay(paths));
+  if (*ours && !options.detach) return std::max(status, stay(paths, !options.systems.empty()));
   show("\nRunning in the background: ./lab logs -f follows the logs, ./lab down stops it.\n");
   return status;
 }

@@ -17,8 +17,8 @@
 #include <thread>
 #include <utility>
 
-#include "lab/fd.hpp"
-#include "lab/process.hpp"
+#include "process/fd.hpp"
+#include "process/process.hpp"
 #include "rig/stream.hpp"
 #include "rig/wrong.hpp"
 

@@ -1,6 +1,6 @@
 lab_program(bench_store
   SOURCES bench_store.cpp store.cpp levels.cpp new_disk.cpp
-  LINKS bench_clusters lab_process)
+  LINKS bench_clusters process)
 target_compile_definitions(bench_store PRIVATE NODE="$<TARGET_FILE:store_node>")
 add_dependencies(bench_store store_node)
 

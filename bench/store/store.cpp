@@ -2,7 +2,7 @@
 
 #include <chrono>
 
-#include "lab/control.hpp"
+#include "process/control.hpp"
 
 namespace bench {
 

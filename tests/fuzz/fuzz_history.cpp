@@ -3,7 +3,7 @@
 
 #include "core/require.hpp"
 #include "entry.hpp"
-#include "linearize/verdict.hpp"
+#include "history/verdict.hpp"
 
 void check_input(std::string_view input) {
   constexpr std::array<const char*, 4> models = {"register", "cas", "kv", "lock"};

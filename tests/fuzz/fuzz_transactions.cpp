@@ -1,7 +1,7 @@
 // A file of transactions is rejected with a reason, or each of its anomalies can be explained.
 #include "core/require.hpp"
 #include "entry.hpp"
-#include "isolation/transaction_file.hpp"
+#include "history/transaction_file.hpp"
 
 void check_input(std::string_view input) {
   const auto history = isolation::read_transactions(input);

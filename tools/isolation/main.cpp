@@ -1,7 +1,7 @@
 // ./lab isolation FILE: which isolation levels a history of transactions satisfies.
 
-#include "isolation/levels.hpp"
-#include "linearize/command.hpp"
+#include "history/command.hpp"
+#include "history/levels.hpp"
 
 int main(int argc, char** argv) {
   using linearize::Command;

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "words.hpp"
+#include "process/words.hpp"
 
 namespace lab {
 

@@ -9,7 +9,7 @@
 #include <array>
 #include <utility>
 
-#include "ports.hpp"
+#include "process/ports.hpp"
 
 namespace lab {
 

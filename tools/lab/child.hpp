@@ -9,9 +9,9 @@
 #include <string>
 
 #include "catalog.hpp"
-#include "fd.hpp"
-#include "log_file.hpp"
 #include "paths.hpp"
+#include "process/fd.hpp"
+#include "process/log_file.hpp"
 #include "run_state.hpp"
 
 namespace lab {

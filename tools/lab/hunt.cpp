@@ -13,10 +13,10 @@
 #include "catalog.hpp"
 #include "commands.hpp"
 #include "hunt_table.hpp"
-#include "log_file.hpp"
 #include "mine.hpp"
 #include "patched_tree.hpp"
-#include "process.hpp"
+#include "process/log_file.hpp"
+#include "process/process.hpp"
 #include "progress.hpp"
 #include "terminal.hpp"
 

@@ -6,7 +6,7 @@
 
 #include "catalog.hpp"
 #include "json_fields.hpp"
-#include "ports.hpp"
+#include "process/ports.hpp"
 
 namespace lab {
 

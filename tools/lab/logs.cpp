@@ -9,7 +9,7 @@
 #include <thread>
 
 #include "commands.hpp"
-#include "log_file.hpp"
+#include "process/log_file.hpp"
 #include "run_state.hpp"
 #include "terminal.hpp"
 

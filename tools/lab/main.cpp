@@ -9,7 +9,7 @@
 
 #include "commands.hpp"
 #include "mine.hpp"
-#include "process.hpp"
+#include "process/process.hpp"
 #include "progress.hpp"
 #include "terminal.hpp"
 

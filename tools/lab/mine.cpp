@@ -8,7 +8,7 @@
 
 #include "catalog.hpp"
 #include "commands.hpp"
-#include "process.hpp"
+#include "process/process.hpp"
 #include "terminal.hpp"
 
 namespace lab {

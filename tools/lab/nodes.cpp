@@ -6,7 +6,7 @@
 #include <charconv>
 
 #include "catalog.hpp"
-#include "control.hpp"
+#include "process/control.hpp"
 #include "terminal.hpp"
 
 namespace lab {

@@ -9,7 +9,7 @@
 #include <fstream>
 #include <sstream>
 
-#include "log_file.hpp"
+#include "process/log_file.hpp"
 #include "progress.hpp"
 #include "terminal.hpp"
 

@@ -6,7 +6,7 @@
 #include <optional>
 #include <set>
 
-#include "ports.hpp"
+#include "process/ports.hpp"
 
 namespace lab {
 

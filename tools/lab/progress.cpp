@@ -8,9 +8,9 @@
 #include <cstdio>
 #include <thread>
 
-#include "fd.hpp"
-#include "log_file.hpp"
-#include "process.hpp"
+#include "process/fd.hpp"
+#include "process/log_file.hpp"
+#include "process/process.hpp"
 #include "terminal.hpp"
 
 namespace lab {

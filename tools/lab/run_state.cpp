@@ -10,8 +10,8 @@
 #include <fstream>
 #include <utility>
 
+#include "process/words.hpp"
 #include "wait.hpp"
-#include "words.hpp"
 
 namespace lab {
 

@@ -11,8 +11,8 @@
 #include <utility>
 #include <vector>
 
-#include "fd.hpp"
-#include "process.hpp"
+#include "process/fd.hpp"
+#include "process/process.hpp"
 
 namespace lab {
 

@@ -7,9 +7,9 @@
 #include <chrono>
 
 #include "commands.hpp"
-#include "control.hpp"
 #include "leader.hpp"
 #include "nodes.hpp"
+#include "process/control.hpp"
 #include "run_state.hpp"
 #include "terminal.hpp"
 #include "wait.hpp"

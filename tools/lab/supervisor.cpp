@@ -10,10 +10,10 @@
 
 #include "asked.hpp"
 #include "leader.hpp"
+#include "process/words.hpp"
 #include "progress.hpp"
 #include "signals.hpp"
 #include "terminal.hpp"
-#include "words.hpp"
 
 namespace lab {
 

@@ -12,10 +12,10 @@
 
 #include "catalog.hpp"
 #include "child.hpp"
-#include "control.hpp"
-#include "fd.hpp"
-#include "log_file.hpp"
 #include "paths.hpp"
+#include "process/control.hpp"
+#include "process/fd.hpp"
+#include "process/log_file.hpp"
 #include "requests.hpp"
 #include "run_state.hpp"
 

@@ -10,7 +10,7 @@
 #include "catalog.hpp"
 #include "commands.hpp"
 #include "port_advice.hpp"
-#include "process.hpp"
+#include "process/process.hpp"
 #include "progress.hpp"
 #include "terminal.hpp"
 

@@ -1,7 +1,7 @@
 // ./lab linearize: is the history in this file linearizable? README.md has the exit codes.
 
-#include "command.hpp"
-#include "verdict.hpp"
+#include "history/command.hpp"
+#include "history/verdict.hpp"
 
 int main(int argc, char** argv) {
   using linearize::Command;

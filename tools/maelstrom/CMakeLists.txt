@@ -3,7 +3,7 @@ find_package(Boost 1.81 REQUIRED)
 add_library(maelstrom_common STATIC figures.cpp message.cpp network.cpp options.cpp report.cpp rules.cpp services.cpp)
 target_include_directories(maelstrom_common PUBLIC ${CMAKE_CURRENT_SOURCE_DIR})
 target_compile_options(maelstrom_common PRIVATE ${LAB_WARNINGS})
-target_link_libraries(maelstrom_common PUBLIC workload flags lab_process Boost::headers)
+target_link_libraries(maelstrom_common PUBLIC workload flags process Boost::headers)
 
 lab_program(maelstrom SOURCES main.cpp adapter.cpp clients.cpp cluster.cpp processes.cpp records.cpp
   LINKS maelstrom_common)

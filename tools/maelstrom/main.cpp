@@ -6,7 +6,7 @@
 #include <cstdlib>
 #include <fstream>
 
-#include "lab/process.hpp"
+#include "process/process.hpp"
 #include "records.hpp"
 #include "report.hpp"
 

@@ -13,7 +13,7 @@
 #include <cstring>
 #include <sstream>
 
-#include "lab/process.hpp"
+#include "process/process.hpp"
 
 namespace maelstrom {
 namespace {

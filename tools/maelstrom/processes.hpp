@@ -10,9 +10,9 @@
 #include <string>
 #include <vector>
 
-#include "lab/fd.hpp"
 #include "message.hpp"
 #include "options.hpp"
+#include "process/fd.hpp"
 
 namespace maelstrom {
 

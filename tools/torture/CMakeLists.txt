@@ -1,6 +1,3 @@
-# What the systems' declarations use. Each system adds its own with lab_torture() of lib/system/system.cmake.
-lab_library(torture_parts SOURCES history.cpp launch.cpp programs.cpp web_socket_loop.cpp
-  LINKS lab_process sim check net fmt::fmt)
 target_compile_definitions(torture_parts PRIVATE
   TORTURE_LINEARIZE="$<TARGET_FILE:linearize>" TORTURE_DIRECTORY="${CMAKE_CURRENT_BINARY_DIR}")
 
@@ -21,7 +18,7 @@ list(TRANSFORM systems APPEND _torture)
 target_link_libraries(torture_declarations PUBLIC ${systems})
 
 lab_program(torture
-  SOURCES main.cpp agreement.cpp draw.cpp nemesis.cpp nodes.cpp plan.cpp round.cpp signals.cpp
+  SOURCES main.cpp agreement.cpp nemesis.cpp nodes.cpp round.cpp signals.cpp
   LINKS torture_declarations child CLI11::CLI11 Threads::Threads)
 add_dependencies(torture linearize)
 lab_leave_unoptimized(torture torture_parts torture_declarations)

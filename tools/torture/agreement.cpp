@@ -9,8 +9,8 @@
 #include <set>
 #include <utility>
 
-#include "lab/ports.hpp"
 #include "net/text.hpp"
+#include "process/ports.hpp"
 
 namespace torture {
 

@@ -19,10 +19,10 @@
 #include <random>
 
 #include "child/asked.hpp"
-#include "history.hpp"
-#include "plan.hpp"
 #include "round.hpp"
 #include "signals.hpp"
+#include "torture/history.hpp"
+#include "torture/plan.hpp"
 
 namespace {
 

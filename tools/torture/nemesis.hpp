@@ -11,7 +11,7 @@
 #include <variant>
 
 #include "nodes.hpp"
-#include "plan.hpp"
+#include "torture/plan.hpp"
 
 namespace torture {
 

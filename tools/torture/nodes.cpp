@@ -11,10 +11,10 @@
 #include <random>
 #include <utility>
 
-#include "lab/control.hpp"
-#include "lab/log_file.hpp"
-#include "lab/ports.hpp"
-#include "lab/process.hpp"
+#include "process/control.hpp"
+#include "process/log_file.hpp"
+#include "process/ports.hpp"
+#include "process/process.hpp"
 
 namespace torture {
 

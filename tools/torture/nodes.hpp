@@ -14,7 +14,7 @@
 #include <vector>
 
 #include "core/ids.hpp"
-#include "plan.hpp"
+#include "torture/plan.hpp"
 
 namespace torture {
 

@@ -8,12 +8,12 @@
 #include <vector>
 
 #include "agreement.hpp"
-#include "history.hpp"
+#include "core/with_commas.hpp"
 #include "nemesis.hpp"
 #include "net/clocks.hpp"
 #include "nodes.hpp"
 #include "signals.hpp"
-#include "with_commas.hpp"
+#include "torture/history.hpp"
 
 namespace torture {
 

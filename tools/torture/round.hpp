@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "plan.hpp"
+#include "torture/plan.hpp"
 
 namespace torture {
 

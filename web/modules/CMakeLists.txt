@@ -58,13 +58,6 @@ foreach(declaration IN LISTS declarations)
 endforeach()
 
 lab_program(register_checker SOURCES register_checker.cpp LINKS check)
-set(tools ${PROJECT_SOURCE_DIR}/tools)
-lab_program(isolation_checker LINKS isolation wire_json
-  SOURCES isolation_checker.cpp ${tools}/isolation/transaction_file.cpp ${tools}/linearize/edn.cpp)
-target_include_directories(isolation_checker PRIVATE ${tools})
-lab_program(history_checker LINKS check isolation wire_json SOURCES history_checker.cpp
-  ${tools}/isolation/levels.cpp ${tools}/isolation/transaction_file.cpp
-  ${tools}/linearize/edn.cpp ${tools}/linearize/history_file.cpp ${tools}/linearize/problem.cpp
-  ${tools}/linearize/svg.cpp ${tools}/linearize/tell.cpp ${tools}/linearize/verdict.cpp)
-target_include_directories(history_checker PRIVATE ${tools})
+lab_program(isolation_checker SOURCES isolation_checker.cpp LINKS history)
+lab_program(history_checker SOURCES history_checker.cpp LINKS history)
 set_target_properties(register_checker isolation_checker history_checker PROPERTIES EXCLUDE_FROM_ALL ON)

@@ -5,8 +5,8 @@
 #include <array>
 #include <cstdio>
 
-#include "isolation/levels.hpp"
-#include "linearize/verdict.hpp"
+#include "history/levels.hpp"
+#include "history/verdict.hpp"
 
 int main(int argc, char** argv) {
   if (argc < 3) return 1;

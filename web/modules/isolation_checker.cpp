@@ -3,7 +3,7 @@
 
 #include <cstdio>
 
-#include "isolation/transaction_file.hpp"
+#include "history/transaction_file.hpp"
 
 int main(int argc, char** argv) {
   const auto history = isolation::read_transactions(argc > 1 ? argv[1] : "");

@@ -8,7 +8,7 @@ from .problem import Problem
 
 HEADING = "## When ./lab says no"
 _SETUP = ("lab", "tools/setup/*.sh")
-_SPEAKERS = (*_SETUP, "tools/lab/*.cpp")
+_SPEAKERS = (*_SETUP, "tools/lab/*.cpp", "lib/process/*.cpp")
 _SPAN = re.compile(r"`([^`]+)`")
 _REFUSAL = re.compile(r'\bfail "([^"]+)"')
 

@@ -10,9 +10,21 @@ from pathlib import PurePosixPath
 from house.source import Problem, Source
 
 CORE_MAY_USE = {"core", "wire", "check"}
+# What the C++ of a top-level folder may include besides its own files. Each tool and each system counts as a folder of
+# its own, and no entry names tools/. Inside lib/, cmake/lab.cmake decides.
+MAY_INCLUDE = {
+    "bench": ("lib/",),
+    "examples": ("lib/",),
+    "exercises": ("lib/", "examples/", "workloads/"),
+    "tests": ("lib/", "examples/"),
+    "tools": ("lib/",),
+    "web": ("lib/", "examples/"),
+    "workloads": ("lib/core/", "lib/check/", "lib/node/", "lib/workload/"),
+}
 # The rooms of a system, and whose headers each may include beside its own.
 ROOMS: dict[str, set[str]] = {"core": set(), "programs": {"core"}, "proof": {"core", "programs"}}
 ROOM = re.compile(r"(examples/[^/]+)/(core|programs|proof)/")
+LIBRARY_OF = {"torture": "torture_parts"}  # the CMake target `torture` is the program
 # Boost.JSON needs exceptions and rewrites numbers: only hosts and tools use the library over it.
 JSON_HEADERS = {"wire/json.hpp", "wire/json_read.hpp"}
 ASIO = re.compile(r"boost/(?:asio|beast)\b")
@@ -30,9 +42,20 @@ class Layers:
         self.core_files: set[str] = set()  # paths without a suffix
         self.sim_files: set[str] = set()
         self.files = {source.path for source in sources}
+        self.outside_lib: dict[str, list[str]] = {}  # paths, by file name
         for source in sources:
+            if not source.path.startswith("lib/"):
+                self.outside_lib.setdefault(posixpath.basename(source.path), []).append(source.path)
             if source.kind == ".cmake":
                 self.read(source)
+
+    def resolve(self, source: Source, include: str) -> list[str]:
+        """The project's files that an include can mean. There are several if the build's search path decides."""
+        for folder in (posixpath.dirname(source.path), "lib"):
+            if (path := posixpath.normpath(f"{folder}/{include}")) in self.files:
+                return [path]
+        ending = "/" + posixpath.normpath(include).replace("../", "")
+        return [path for path in self.outside_lib.get(posixpath.basename(include), []) if f"/{path}".endswith(ending)]
 
     def read(self, source: Source) -> None:
         for name, used in MAY_USE.findall(source.text):
@@ -79,12 +102,13 @@ def check(source: Source, layers: Layers) -> Iterator[Problem]:
         return
     parts = PurePosixPath(source.path).parts
     part = parts[1] if parts[0] == "lib" and len(parts) > 2 else ""
+    yield from check_folders(source, layers)
     yield from check_rooms(source, layers.files)
     for line, path, quoted in source.includes:
         if not quoted or source.is_test:
             continue
         used = path.split("/")[0]
-        if "/" not in path or not (used in layers.may_use or used in ("sim", "net")):
+        if "/" not in path or not (LIBRARY_OF.get(used, used) in layers.may_use or used in ("sim", "net")):
             continue
         if layers.is_core(source) and used not in CORE_MAY_USE:
             yield Problem(source.path, line, "layer", f"a core may not use {used}")
@@ -92,6 +116,19 @@ def check(source: Source, layers: Layers) -> Iterator[Problem]:
             yield Problem(source.path, line, "layer", f"{part} may not use {used}")
         if path in JSON_HEADERS and layers.is_deterministic(source):
             yield Problem(source.path, line, "layer", f"{path} is for hosts and tools")
+
+
+def check_folders(source: Source, layers: Layers) -> Iterator[Problem]:
+    parts = PurePosixPath(source.path).parts
+    own = "/".join(parts[:2] if parts[0] in ("tools", "examples") else parts[:1]) + "/"
+    folders = (own, *MAY_INCLUDE.get(parts[0], ()))
+    if source.path.startswith("lib/system/"):
+        folders += ("examples/",)  # its programs are compiled once for each system, with that system's headers
+    for line, include, _ in source.includes:
+        found = layers.resolve(source, include)
+        if found and not any(path.startswith(folders) for path in found):
+            message = f"{found[0]} is outside {', '.join(folders)}: move shared code into lib/"
+            yield Problem(source.path, line, "layer", message)
 
 
 def check_rooms(source: Source, files: set[str]) -> Iterator[Problem]:
@@ -106,7 +143,7 @@ def check_rooms(source: Source, files: set[str]) -> Iterator[Problem]:
 
 
 def allowed(part: str, file: str, layers: Layers) -> set[str]:
-    name = "wire_json" if part == "wire" and "json" in file else part
+    name = "wire_json" if part == "wire" and "json" in file else LIBRARY_OF.get(part, part)
     return layers.may_use.get(name, set())
 
 

@@ -190,6 +190,27 @@ class Layers(unittest.TestCase):
                 broken = rules_broken(f"examples/02-store/{room}/a.cpp", f'#include "{header}"\n', *files)
                 self.assertEqual(broken, set() if number <= good else {"layer"}, (room, header))
 
+    def test_a_tool_is_never_a_library(self):
+        files = [Source(path, "") for path in ("tools/lab/paths.hpp", "lib/process/fd.hpp")]
+        spellings = ('"lab/paths.hpp"', '"paths.hpp"', '"../lab/paths.hpp"', '"tools/lab/paths.hpp"', "<lab/paths.hpp>")
+        for folder in ("tools/torture", "bench/rig", "web/modules", "tests/fuzz", "exercises/harness",
+                       "examples/01-queue/proof", "workloads/echo", "lib/system"):
+            for spelling in spellings:
+                broken = rules_broken(f"{folder}/a_test.hpp", f"#include {spelling}\n", *files)
+                self.assertEqual(broken, {"layer"}, (folder, spelling))
+        self.assertEqual(rules_broken("tools/lab/a.cpp", '#include "paths.hpp"\n', *files), set())
+        self.assertEqual(rules_broken("tools/torture/a.cpp", '#include "process/fd.hpp"\n', *files), set())
+
+    def test_a_folder_includes_only_the_folders_that_it_is_built_on(self):
+        for header, good, bad in (("lib/sim/world.hpp", "exercises/harness", "workloads/echo"),
+                                  ("examples/02-store/core/store.hpp", "web/modules", "tools/lab"),
+                                  ("examples/02-store/core/store.hpp", "lib/system", "lib/sim"),
+                                  ("examples/02-store/core/store.hpp", "examples/02-store", "examples/03-chat"),
+                                  ("bench/rig/times.hpp", "bench/store", "tests/fuzz")):
+            text = f'#include "{header.split("/", 1)[1]}"\n'
+            self.assertEqual(rules_broken(f"{good}/a.cpp", text, Source(header, "")), set(), good)
+            self.assertEqual(rules_broken(f"{bad}/a.cpp", text, Source(header, "")), {"layer"}, bad)
+
     ASIO = "#include <boost/asio.hpp>\n"
 
     def test_asio_stays_in_the_network(self):

@@ -1,10 +1,10 @@
-#include "isolation/levels.hpp"
+#include "levels.hpp"
 
 #include <algorithm>
 #include <map>
 
-#include "isolation/anomaly_picture.hpp"
-#include "isolation/transaction_file.hpp"
+#include "anomaly_picture.hpp"
+#include "transaction_file.hpp"
 #include "wire/file_text.hpp"
 
 namespace isolation {

@@ -11,8 +11,8 @@
 #include <string>
 #include <string_view>
 
-#include "lab/fd.hpp"
 #include "net/client_loop.hpp"
+#include "process/fd.hpp"
 
 namespace torture {
 

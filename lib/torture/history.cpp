@@ -12,8 +12,8 @@
 #include <string_view>
 
 #include "core/overloaded.hpp"
-#include "lab/process.hpp"
 #include "net/json_object.hpp"
+#include "process/process.hpp"
 #include "programs.hpp"
 
 namespace torture {

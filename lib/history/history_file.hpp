@@ -1,4 +1,4 @@
-// A history as a file: Jepsen's events, in JSON or EDN. README.md describes it.
+// A history as a file: Jepsen's events, in JSON or EDN. tools/linearize/README.md describes it.
 #pragma once
 
 #include <cstdint>

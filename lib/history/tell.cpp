@@ -5,8 +5,8 @@
 #include <set>
 #include <span>
 
+#include "core/with_commas.hpp"
 #include "svg.hpp"
-#include "with_commas.hpp"
 
 namespace linearize {
 

@@ -9,11 +9,11 @@
 #include "check/linearizability.hpp"
 #include "check/offence.hpp"
 #include "check/register.hpp"
+#include "core/with_commas.hpp"
 #include "finds.hpp"
 #include "history_file.hpp"
 #include "problem.hpp"
 #include "tell.hpp"
-#include "with_commas.hpp"
 
 namespace linearize {
 

@@ -5,8 +5,8 @@
 #include <utility>
 
 #include "check/transactions.hpp"
-#include "linearize/svg.hpp"
-#include "linearize/text.hpp"
+#include "svg.hpp"
+#include "text.hpp"
 
 namespace isolation {
 

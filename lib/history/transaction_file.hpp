@@ -1,5 +1,5 @@
 // A history of transactions as a file, in Elle's EDN or JSON, or as ./lab maelstrom saves it.
-// README.md describes it.
+// tools/isolation/README.md describes it.
 #pragma once
 
 #include <expected>

@@ -1,10 +1,10 @@
-#include "isolation/transaction_file.hpp"
+#include "transaction_file.hpp"
 
 #include <algorithm>
 #include <map>
 #include <utility>
 
-#include "linearize/events.hpp"
+#include "events.hpp"
 #include "wire/json_value.hpp"
 
 namespace isolation {

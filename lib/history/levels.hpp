@@ -1,7 +1,7 @@
 // From the content of a history file to the isolation levels that it satisfies.
 #pragma once
 
-#include "linearize/report.hpp"
+#include "report.hpp"
 
 namespace isolation {
 

@@ -3,7 +3,7 @@ if(LAB_WASM)
   target_sources(child PRIVATE process_wasm.cpp)
   target_link_options(child INTERFACE -Wl,--allow-undefined-file=${CMAKE_CURRENT_SOURCE_DIR}/process_wasm.imports)
 else()
-  target_sources(child PRIVATE process.cpp)
+  target_sources(child PRIVATE process.cpp stopwatch.cpp)
   lab_library(child_wasm SOURCES process_wasm.cpp)  # for the linters; nothing links it
   set_target_properties(child_wasm PROPERTIES EXCLUDE_FROM_ALL ON)
 endif()

@@ -9,11 +9,10 @@
 #include <cerrno>
 #include <csignal>
 #include <cstring>
-#include <ctime>
-#include <optional>
 #include <utility>
 
 #include "child/prints.hpp"
+#include "child/stopwatch.hpp"
 
 namespace child {
 
@@ -97,22 +96,13 @@ std::string how_it_ended(int status) {
   return code == 127 ? ended + " (command not found)" : ended;
 }
 
-/// Zero if it cannot be read.
-std::chrono::milliseconds processor_time(pid_t pid) {
-  clockid_t clock{};
-  timespec used{};
-  if (::clock_getcpuclockid(pid, &clock) != 0 || ::clock_gettime(clock, &used) != 0) return {};
-  return std::chrono::milliseconds(used.tv_sec * 1'000 + used.tv_nsec / 1'000'000);
-}
-
-constexpr std::chrono::milliseconds poll_interval{250};
+/// How long the machine may keep a command from running before we stop waiting for it.
+std::chrono::seconds stall_limit(const Options& options) { return 10 * options.answer_limit; }
 
 }  // namespace
 
 struct Process::Waiting {
-  Clock::time_point since = Clock::now();
-  /// Read only once the answer is late, because most take microseconds.
-  std::optional<std::chrono::milliseconds> processor_time_before;
+  Stopwatch stopwatch;
 };
 
 std::expected<std::unique_ptr<Process>, std::string> Process::start(const Options& options) {
@@ -179,7 +169,7 @@ Process::~Process() {
 /// It is read from also while it is written to: it may answer before it has read all.
 std::expected<std::string, std::string> Process::ask(std::string_view line) {
   if (line.size() >= max_line_bytes) return std::unexpected("cannot be sent a line this long");
-  Waiting waiting;
+  Waiting waiting{Stopwatch(guard_, command_)};
   const NoPipeSignal no_signal;
   std::string sent(line);
   sent.push_back('\n');
@@ -210,7 +200,7 @@ Done Process::wait(Waiting& waiting, bool has_more) {
     // Its errors are polled last, so whatever it printed before an answer is seen with that answer.
     pollfd waits[] = {
         {output_, POLLIN, 0}, {has_more ? input_ : -1, POLLOUT, 0}, {errors_, POLLIN, 0}};
-    const int ready = ::poll(waits, 3, poll_interval.count());
+    const int ready = ::poll(waits, 3, Stopwatch::interval.count());
     if (ready < 0 && errno != EINTR) return failed("cannot be waited for");
     if (waits[2].revents != 0) read_prints();
     if (waits[0].revents != 0 || waits[1].revents != 0) return {};
@@ -219,14 +209,16 @@ Done Process::wait(Waiting& waiting, bool has_more) {
 
 /// Which limit it has exceeded; empty if none.
 std::string Process::overdue(Waiting& waiting) const {
-  const Clock::duration waited = Clock::now() - waiting.since;
-  if (waited >= options_.answer_limit) {
+  Stopwatch& stopwatch = waiting.stopwatch;
+  stopwatch.update();
+  if (stopwatch.elapsed() >= options_.answer_limit) {
     return "did not respond within " + std::to_string(options_.answer_limit.count()) + " s";
   }
-  if (waited < poll_interval || options_.busy_limit.count() == 0) return "";
-  const std::chrono::milliseconds used = processor_time(command_);
-  if (!waiting.processor_time_before) waiting.processor_time_before = used;
-  if (used - *waiting.processor_time_before < options_.busy_limit) return "";
+  if (stopwatch.stalled() >= stall_limit(options_)) {
+    return "could not run for " + std::to_string(stall_limit(options_).count()) +
+           " s, because it was stopped or the machine is overloaded";
+  }
+  if (options_.busy_limit.count() == 0 || stopwatch.busy() < options_.busy_limit) return "";
   return "seems to be in an endless loop: it ran for " +
          std::to_string(options_.busy_limit.count()) + " s without responding";
 }
@@ -234,12 +226,15 @@ std::string Process::overdue(Waiting& waiting) const {
 /// Waits until it has printed its stack and exited, but not for long.
 void Process::interrupt() {
   ::kill(-guard_, SIGINT);
-  const Clock::time_point until = Clock::now() + std::chrono::seconds(5);
+  ::kill(-guard_, SIGCONT);
+  Stopwatch stopwatch(guard_, command_);
   pollfd waits[] = {{output_, 0, 0}, {errors_, POLLIN, 0}};
-  while ((waits[0].revents & POLLHUP) == 0 && Clock::now() < until) {
-    ::poll(waits, 2, poll_interval.count());
+  while ((waits[0].revents & POLLHUP) == 0 && stopwatch.elapsed() < std::chrono::seconds(5) &&
+         stopwatch.stalled() < stall_limit(options_)) {
+    ::poll(waits, 2, Stopwatch::interval.count());
     read_prints();
     waits[1].fd = errors_;
+    stopwatch.update();
   }
 }
 
@@ -270,11 +265,15 @@ Done Process::read_some() {
 /// Its end of a pipe is closed. As a rule it has ended; one that only closed its output is ended.
 std::string Process::ended() {
   int status = 0;
-  for (int waited_ms = 0; ::waitpid(command_, &status, WNOHANG) == 0; waited_ms += 10) {
+  Stopwatch stopwatch(guard_, command_);
+  while (::waitpid(command_, &status, WNOHANG) == 0) {
     read_prints();
-    if (waited_ms >= 1'000) return "has closed its input or output";
-    const timespec pause{0, 10'000'000};
-    ::nanosleep(&pause, nullptr);
+    stopwatch.update();
+    if (stopwatch.elapsed() >= std::chrono::seconds(1) ||
+        stopwatch.stalled() >= stall_limit(options_)) {
+      return "has closed its input or output";
+    }
+    ::poll(nullptr, 0, 10);
   }
   command_ = -1;
   read_prints();

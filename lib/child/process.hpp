@@ -20,7 +20,7 @@ namespace child {
 
 struct Options {
   std::string command;                    // for /bin/sh -c
-  std::chrono::seconds answer_limit{30};  // of real time: who is silent for longer is taken to hang
+  std::chrono::seconds answer_limit{30};  // for one line, not counting stalls (stopwatch.hpp)
   std::chrono::seconds busy_limit{0};     // of processor time for one line; 0: no limit
   std::string label = {};                 // stands for the command in messages
 };

@@ -67,6 +67,30 @@ TEST(Process, SaysThatItIsSilent) {
   EXPECT_EQ(refusal("sleep 100000", std::chrono::seconds(1)), "did not respond within 1 s");
 }
 
+TEST(Process, WaitsForACommandThatIsStoppedForLongerThanItsLimit) {
+  const auto process = start("read line; (sleep 4; kill -CONT $$) & kill -STOP $$; echo done; wait",
+                             std::chrono::seconds(3));
+  EXPECT_EQ(process->ask("a line").value_or("no response"), "done");
+}
+
+TEST(Process, DoesNotCountTheTimeInWhichItsHostWasStopped) {
+  const auto ask = [] {
+    const char* command =
+        "read line; kill -STOP $PPID; sleep 4; kill -CONT $PPID; sleep 0.3; echo done; read line";
+    ::_exit(start(command, std::chrono::seconds(3))->ask("a line") ? 0 : 1);
+  };
+  EXPECT_EXIT(ask(), testing::ExitedWithCode(0), "");
+}
+
+TEST(Process, SaysThatACommandCouldNotRunIfItStaysStopped) {
+  EXPECT_TRUE(refusal("kill -STOP $$", std::chrono::seconds(1)).starts_with("could not run for"));
+}
+
+TEST(Process, CountsTheProcessorTimeOfTheCommandsChildren) {
+  EXPECT_EQ(refusal("while :; do /bin/true; done", std::chrono::seconds(1)),
+            "did not respond within 1 s");
+}
+
 TEST(Process, InterruptsAnEndlessLoopAndCollectsItsLastWords) {
   collect_prints();
   take_prints();

@@ -50,6 +50,21 @@ class SweepRun {
     return target_.kind == Fault::duplicate || target_.kind == Fault::reorder;
   }
 
+  /// The nearest length that the declaration allows for this run's fault.
+  Duration allowed(Duration length) const {
+    return std::clamp(length, target_.least, target_.limit.value_or(longest_fault));
+  }
+
+  /// The shortest time that the declaration allows a crash of this node to last.
+  Duration shortest_crash(core::NodeId node) const {
+    Duration least = longest_fault;
+    for (const DeclaredFault& fault : sweep_.targets()) {
+      if (fault.kind != Fault::crash || std::ranges::count(fault.nodes, node) == 0) continue;
+      least = std::min(least, fault.least);
+    }
+    return std::max(least, Duration(10));
+  }
+
   /// Returns when its faults have ended.
   Instant add_shape() {
     switch (run_.shape) {
@@ -82,7 +97,7 @@ class SweepRun {
   /// Short, middling or the longest. Of `period` turns, all but the first and last are middling.
   Duration length_of(std::uint64_t turn, std::uint64_t period) {
     const bool is_long = target_.limit.value_or(longest_fault) > longest_short_fault;
-    const Duration most = is_long ? std::max(ms(6'000), target_.least) : *target_.limit;
+    const Duration most = is_long ? allowed(target_.least + ms(6'000)) : *target_.limit;
     const Duration short_most = target_.least + (most - target_.least) / 20;
     if (turn % period == 0) return between(std::max(target_.least, short_most / 4), short_most);
     return turn % period == period - 1 ? most : between(short_most, most);
@@ -108,6 +123,8 @@ class SweepRun {
       }
       start = next;
     }
+    // The heal releases every held message, which would then be less late than declared.
+    if (target_.least > Duration(0)) start = std::max(start, last_release_);
     const bool is_steady = prng_.below(4) < (sweep_.is_constrained() ? 3 : 1);
     is_steady ? add_steady_requests(start) : add_bursts(bursts);
     return start;
@@ -120,12 +137,14 @@ class SweepRun {
     const core::NodeId node = run_.pass % 4 < 2
                                   ? target_.nodes[(run_.pass + episodes_++) % target_.nodes.size()]
                                   : any_of(target_.nodes);
+    // A pause that waits for the node's next turn could overlap the next fault, or end at the heal.
+    const bool may_wait = is_short_run && apart_ == ms(0) && target_.least == Duration(0);
     switch (target_.kind) {
       case Fault::crash:
         add(at, sim::Crash{node, prng_.below(4) != 0, false, length});
         break;
-      case Fault::pause:  // one that waits for the node's next turn would overlap the next fault
-        add(at, sim::Pause{node, is_short_run && apart_ == ms(0) && prng_.below(2) == 0, length});
+      case Fault::pause:
+        add(at, sim::Pause{node, may_wait && prng_.below(2) == 0, length});
         break;
       case Fault::partition:
         add(at, sim::Partition{{node}, length});
@@ -204,8 +223,7 @@ class SweepRun {
   /// Requests are caught at various steps when the fault begins, and others meet its end.
   Instant add_long_fault() {
     const bool is_backoff = run_.shape == Shape::backoff;
-    const Duration length =
-        std::min(target_.limit.value_or(longest_fault), is_backoff ? ms(35'000) : longest_fault);
+    const Duration length = allowed(is_backoff ? ms(35'000) : longest_fault);
     const Instant start(apart_ + between(ms(600), ms(1'500)));
     const Instant end = start + length;
     const bool is_flood = run_.shape == Shape::flood;
@@ -237,11 +255,14 @@ class SweepRun {
     const core::NodeId node = any_of(target_.nodes);
     const Instant start(between(ms(600), ms(1'500)));
     const Instant end = start + std::chrono::seconds(65);
-    for (Instant at = start; at < end; at += between(ms(700), ms(1'800))) {
-      add(at, sim::Crash{node, true, false, ms(10)});
+    const Duration down = allowed(ms(10));
+    Instant heal = end + ms(100);
+    for (Instant at = start; at < end; at += target_.least + between(ms(700), ms(1'800))) {
+      add(at, sim::Crash{node, true, false, down});
+      heal = std::max(heal, at + down + ms(1));
     }
     add_bursts({start - ms(300), start, start + ms(2'000), end - ms(2'000)});
-    return end + ms(100);
+    return heal;
   }
 
   /// Without jitter, different requests see the same millisecond on the wall clock.
@@ -265,17 +286,20 @@ class SweepRun {
   /// More work piles up than a bounded buffer would hold. The protocol gets time to work it off.
   Instant add_backlog() {
     constexpr Duration gap = ms(110);  // a client waits for replies or timeouts
-    const Duration length = std::min(std::max(settings_.number("flood") / 8, 137U) * gap,
-                                     target_.limit.value_or(longest_fault));
+    const Duration piling = std::max(settings_.number("flood") / 8, 137U) * gap;
+    const Duration length = allowed(piling);
     const Instant start(apart_ + ms(500));
     add_fault(start, length, 0);
-    for (Duration at{}; at < length + ms(1'000); at += gap) requests_.times.push_back(start + at);
+    for (Duration at = length - std::min(piling, length); at < length + ms(1'000); at += gap) {
+      requests_.times.push_back(start + at);
+    }
     requests_.are_mostly_writes = true;
     // What has grown meanwhile must also survive a restart.
     Instant at = start + length + longest_short_fault;
     for (const core::NodeId node : sweep_.model().targets(Fault::crash)) {
-      add(at, sim::Crash{node, true, false, Duration(10)});
-      at += apart_ + ms(10);
+      const Duration down = shortest_crash(node);
+      add(at, sim::Crash{node, true, false, down});
+      at += apart_ + std::chrono::floor<std::chrono::milliseconds>(down) + ms(10);
     }
     for (int left = 6; left > 0; --left) requests_.times.push_back(at += gap);
     return at + margin;

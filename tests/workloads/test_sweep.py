@@ -193,6 +193,20 @@ class Declarations(unittest.TestCase):
                          "For any length of time, there may be message loss. For up to 2 s, there may be crashes "
                          "and pauses of the shop node. There may also be broken client connections.")
 
+    def test_every_fault_lasts_as_long_as_declared_and_ends_before_the_heal(self):
+        for declared in ({"crash": (20, 60)}, {"partition": (60, 120), "crash": (40, 41)}, {"loss": (50, 600)},
+                         {"pause": (16, 18), "crash": (2, 3)}, {"reorder": (20, 30), "duplicate": (1, 2)}):
+            setting = "faults=" + ",".join(f"{kind}:{least}s-{limit}s" for kind, (least, limit) in declared.items())
+            told = json.loads(simulator("lin-kv", "true", "faults", "--set", setting).stdout)
+            lengths = set()
+            for seed in (*range(6), *range(told["first_seed"], told["first_seed"] + told["seeds"])):
+                faults, times = parse(simulator("lin-kv", "true", "plan", "--seed", str(seed), "--set", setting).stdout)
+                for fault in faults:
+                    least, limit = declared[fault.kind]
+                    self.assertTrue(least <= fault.length <= limit and fault.end <= max(times), (setting, seed, fault))
+                    lengths.add(fault.length)
+            self.assertGreater(len(lengths), 2 * len(declared), setting)
+
     def test_a_wrong_limit_is_rejected(self):
         for wrong in ("loss:", "loss:soon", "loss:3s-2s", "loss:0s", "loss:-1s", "loss:601s"):
             self.assertIn("a limit looks like", self.told(f"faults={wrong}"), wrong)

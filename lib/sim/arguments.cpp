@@ -93,7 +93,7 @@ class Parser {
     if (is_subject(name)) return take_subject(name);
     if (name != "--seeds" && name != "--seed" && name != "--plan" && name != "--trace" &&
         name != "--exhaustive" && name != "--jobs" && name != "--seed-seconds" && name != "--set" &&
-        name != "--until") {
+        name != "--until" && name != "--effort") {
       return fail("unknown option " + std::string(name));
     }
     if (at_ == words_.size()) return fail(std::string(name) + " needs a value");
@@ -129,6 +129,10 @@ class Parser {
     if (name == "--exhaustive") {
       if (*number < 1 || *number > 100) return fail("--exhaustive needs a depth from 1 to 100");
       return set(arguments_.exhaustive, name, static_cast<std::uint32_t>(*number));
+    }
+    if (name == "--effort") {
+      if (*number < 1 || *number > 100) return fail("--effort needs a number from 1 to 100");
+      return set(arguments_.effort, name, static_cast<std::uint32_t>(*number));
     }
     if (name == "--seed-seconds") {
       if (*number < 1 || *number > 3'600)
@@ -176,6 +180,9 @@ class Parser {
     }
     if (a.until && !a.events) return fail("--until is for replay --events");
     if (a.shrink && a.command != Command::plan) return fail("--shrink is for plan --seed N");
+    if (a.effort && !a.explain && !a.shrink) {
+      return fail("--effort is for replay --explain and plan --shrink");
+    }
     if (!a.settings.empty() && (a.plan || a.trace)) {
       return fail("--set is for seeds and searches: a plan has its options");
     }
@@ -223,6 +230,7 @@ std::string usage(std::string_view program, std::string_view system, std::string
   text += call + "replay --plan FILE [--json]\n";
   text += call + "replay --seed N --events [--until 5s] one run as structured JSON events\n";
   text += call + "replay --seed N --explain             its first violation, shrunk, in 40 lines\n";
+  text += call + "replay --seed N --explain --effort N  shrink for up to N times as long\n";
   if (!subject.empty()) {
     const std::string thing(subject);
     text += call + "replay --seed N --" + thing + " N" + std::string(15 - thing.size(), ' ') +

@@ -46,6 +46,11 @@ TEST(ArgumentsTest, ExplainsAReplayAndShrinksAPlan) {
   EXPECT_EQ(refusal({"replay", "--trace", "t", "--explain"}),
             "--explain is for replay, of a seed or a plan, as text");
   EXPECT_EQ(refusal({"replay", "--seed", "1", "--shrink"}), "--shrink is for plan --seed N");
+  EXPECT_EQ(parse({"replay", "--seed", "1", "--explain", "--effort", "10"})->effort, 10U);
+  EXPECT_EQ(refusal({"plan", "--seed", "1", "--shrink", "--effort", "0"}),
+            "--effort needs a number from 1 to 100");
+  EXPECT_EQ(refusal({"replay", "--seed", "1", "--effort", "2"}),
+            "--effort is for replay --explain and plan --shrink");
 }
 
 TEST(ArgumentsTest, SaysWhatIsWrongWithAValue) {

@@ -12,11 +12,13 @@ std::uint64_t real_milliseconds() {
 }
 
 std::string ShrinkProgress::update(std::uint64_t trials, std::uint64_t elapsed_ms) {
-  if (is_over_ || elapsed_ms < std::min(logged_at_ms_ + interval_ms, limit_ms)) return "";
+  if (is_over_ || elapsed_ms < std::min(logged_at_ms_ + interval_ms, limit_ms_)) return "";
   logged_at_ms_ = elapsed_ms;
-  is_over_ = elapsed_ms >= limit_ms;
-  if (is_over_) return "shrinking: stopped after 30 s, so the run may have steps to spare\n";
-  return "shrinking: " + std::to_string(trials) + " smaller runs tried\n";
+  is_over_ = elapsed_ms >= limit_ms_;
+  if (!is_over_) return "shrinking: " + std::to_string(trials) + " smaller runs tried\n";
+  return "shrinking: stopped after " + std::to_string(limit_ms_ / 1'000) +
+         " s, so another attempt may give a different explanation. --effort N allows N times as "
+         "long.\n";
 }
 
 std::string ProgressText::update(std::uint64_t done, std::uint64_t violations,

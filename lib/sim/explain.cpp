@@ -221,7 +221,8 @@ RunResult first_violation(const Program& program, const Plan& plan, core::Instan
 }
 
 std::expected<Failure, std::string> find_and_shrink(const Program& program, const Plan& plan,
-                                                    std::uint32_t max_seconds, std::uint32_t jobs) {
+                                                    std::uint32_t max_seconds, std::uint32_t jobs,
+                                                    std::uint32_t effort) {
   // A request is a time limit in microseconds and a plan. The empty one stands for the original.
   Workers workers(jobs, max_seconds, [&](const std::string& request) {
     if (request.empty()) return first_violation(program, plan);
@@ -235,7 +236,7 @@ std::expected<Failure, std::string> find_and_shrink(const Program& program, cons
   if (failure.result.checker == invalid_plan) return std::unexpected(failure.result.what);
   if (!failure.result.violated() || plan.lines.size() < 2) return failure;
   if (has_died(failure.result) && !has_crashed(failure.result)) return failure;
-  ShrinkProgress progress;
+  ShrinkProgress progress(effort);
   std::uint64_t tried = 0;
   const std::uint64_t start = real_milliseconds();
   const Trials trials = [&](const std::vector<Plan>& plans, core::Instant until,
@@ -249,7 +250,7 @@ std::expected<Failure, std::string> find_and_shrink(const Program& program, cons
     tried += results.size();
     return results;
   };
-  return shrink(std::move(failure), trials);
+  return shrink(std::move(failure), trials, effort);
 }
 
 std::string explain(const Program& program, const Plan& original, const Failure& failure,

@@ -21,11 +21,12 @@ RunResult first_violation(const Program& program, const Plan& plan,
                           Transcript* transcript = nullptr);
 
 /// Runs `plan` to its first violation, if any, and shrinks it. Runs happen on `jobs` Workers with
-/// `max_seconds` of processor time each, so the core may crash or hang. The error is a sentence
-/// about the plan.
+/// `max_seconds` of processor time each, so the core may crash or hang. `effort` multiplies the
+/// limits on shrinking. The error is a sentence about the plan.
 std::expected<Failure, std::string> find_and_shrink(const Program& program, const Plan& plan,
                                                     std::uint32_t max_seconds,
-                                                    std::uint32_t jobs = 0);
+                                                    std::uint32_t jobs = 0,
+                                                    std::uint32_t effort = 1);
 
 /// At most max_explanation_lines of 100 columns, and between the events the last
 /// max_explanation_prints lines that the core printed. `failure` is shrunk from `original`.

@@ -116,12 +116,33 @@ TEST_F(ExplainTest, KeepsACauseThatComesAfterTheTimeOfItsViolation) {
   EXPECT_EQ(shrunk.lines.size(), 2U);
 }
 
-TEST(ShrinkProgress, ReportsNowAndThenAndEndsAtItsLimit) {
-  ShrinkProgress progress;
+TEST_F(ExplainTest, MoreEffortShrinksARunThatIsExpensive) {
+  program_.run = [](const Plan& plan, Transcript*, Hashing) {
+    RunResult result = has(plan, 7) && has(plan, 60) ? violation("no-loss", 100) : RunResult();
+    result.events = 100'000;
+    return result;
+  };
+  EXPECT_GT(find_and_shrink(program_, plan_, 120).value().plan.lines.size(), 3U);
+  EXPECT_EQ(find_and_shrink(program_, plan_, 120, 1, 10).value().plan.lines.size(), 3U);
+}
+
+TEST_F(ExplainTest, GivesUpSoonIfEverySmallerRunHangs) {
+  std::size_t tried = 0;
+  const Trials trials = [&](const std::vector<Plan>& plans, core::Instant, const Accept&) {
+    tried += plans.size();
+    return std::vector(plans.size(), violation("hang", 0));
+  };
+  shrink({plan_, violation("no-loss", 100)}, trials, 1);
+  EXPECT_LE(tried, 12U);
+}
+
+TEST(ShrinkProgress, ReportsNowAndThenAndEndsAtALimitThatGrowsWithTheEffort) {
+  ShrinkProgress progress(2);
   EXPECT_EQ(progress.update(3, ShrinkProgress::interval_ms - 1), "");
   EXPECT_EQ(progress.update(5, ShrinkProgress::interval_ms), "shrinking: 5 smaller runs tried\n");
+  EXPECT_EQ(progress.update(7, 599'000), "shrinking: 7 smaller runs tried\n");
   EXPECT_FALSE(progress.is_over());
-  EXPECT_TRUE(progress.update(9, ShrinkProgress::limit_ms).contains("stopped"));
+  EXPECT_TRUE(progress.update(9, 600'000).contains("stopped after 600 s"));
   EXPECT_TRUE(progress.is_over());
 }
 

@@ -113,7 +113,8 @@ class Runner {
   int print_shrunk() const {
     const auto plan = load_plan();
     if (!plan) return refuse(plan.error());
-    const auto failure = find_and_shrink(program_, *plan, arguments_.seed_seconds, arguments_.jobs);
+    const auto failure = find_and_shrink(program_, *plan, arguments_.seed_seconds, arguments_.jobs,
+                                         arguments_.effort.value_or(1));
     if (!failure) return refuse(failure.error());
     if (failure->result.checker == "core") {
       std::fprintf(stderr, "%s\n", failure->result.what.c_str());

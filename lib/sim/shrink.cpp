@@ -11,9 +11,21 @@
 namespace sim {
 namespace {
 
-std::uint64_t& max_events() {
-  static std::uint64_t events = 1'500'000;
-  return events;
+struct Budget {
+  std::uint64_t events = 1'500'000;
+  std::uint64_t events_per_start = 0;
+
+  /// In events. A run that died reports none, although it may have taken seconds to time out.
+  std::uint64_t cost_of(const RunResult& run) const {
+    if (run.checker == "hang") return events / 4;
+    if (run.checker == "core") return events / 32;
+    return events_per_start + run.events;
+  }
+};
+
+Budget& budget() {
+  static Budget current;
+  return current;
 }
 
 /// The plan from `start` on, moved to time 0. Faults that were in effect then are kept.
@@ -34,8 +46,8 @@ Plan starting_at(const Plan& plan, core::Duration start) {
 
 class Shrinker {
  public:
-  Shrinker(Failure failure, const Trials& trials)
-      : best_(std::move(failure)), run_(trials), seed_(best_.plan.seed) {
+  Shrinker(Failure failure, const Trials& trials, std::uint32_t effort)
+      : best_(std::move(failure)), run_(trials), effort_(effort), seed_(best_.plan.seed) {
     if (!has_died(best_.result)) until_ = core::Instant(best_.result.simulated + max_delay);
     drop_later_lines();
   }
@@ -45,7 +57,7 @@ class Shrinker {
   Failure run() {
     while (shorten()) {
     }
-    for (int round = 0; round <= max_reseeds && size() > few_lines; ++round) {
+    for (std::uint32_t round = 0; round <= max_reseeds * effort_ && size() > few_lines; ++round) {
       halve(few_lines, round == 0 ? best_.plan.seed : ++seed_);
       if (round == 0) delete_kinds();
     }
@@ -61,7 +73,7 @@ class Shrinker {
   static constexpr core::Duration short_run = std::chrono::seconds(1);
   static constexpr std::uint64_t max_trials = 500;
   static constexpr std::size_t max_batch = 8;
-  static constexpr int max_reseeds = 6;
+  static constexpr std::uint32_t max_reseeds = 6;
   static constexpr std::ptrdiff_t few_lines = 8;
 
   /// Not counting the heal, which is the last line.
@@ -139,11 +151,13 @@ class Shrinker {
 
   /// Keeps the first plan that still fails. Returns how many are done with, and whether one did.
   std::pair<std::ptrdiff_t, bool> try_each(const std::vector<Plan>& plans, core::Instant until) {
-    if (trials_ >= max_trials || events_ >= max_events()) return {std::ssize(plans), false};
+    if (trials_ >= max_trials * effort_ || events_ >= budget().events * effort_) {
+      return {std::ssize(plans), false};
+    }
     const std::vector<RunResult> results =
         run_(plans, until, [&](const RunResult& result) { return still_fails(result, until); });
     trials_ += results.size();
-    for (const RunResult& result : results) events_ += result.events;
+    for (const RunResult& result : results) events_ += budget().cost_of(result);
     const bool is_found = still_fails(results.back(), until);
     if (is_found) {
       best_ = {plans[results.size() - 1], results.back()};
@@ -155,6 +169,7 @@ class Shrinker {
 
   Failure best_;
   const Trials& run_;
+  std::uint32_t effort_;
   core::Instant until_ = core::Instant::max();
   std::uint64_t seed_;  // the last that was tried
   std::uint64_t trials_ = 0;
@@ -163,10 +178,12 @@ class Shrinker {
 
 }  // namespace
 
-void shrink_with_less_effort(std::uint64_t events) { max_events() = events; }
+void shrink_with_less_effort(std::uint64_t events, std::uint64_t events_per_start) {
+  budget() = {events, events_per_start};
+}
 
-Failure shrink(Failure failure, const Trials& trials) {
-  return Shrinker(std::move(failure), trials).run();
+Failure shrink(Failure failure, const Trials& trials, std::uint32_t effort) {
+  return Shrinker(std::move(failure), trials, effort).run();
 }
 
 }  // namespace sim

@@ -24,11 +24,12 @@ using Trials = std::function<std::vector<RunResult>(const std::vector<Plan>& pla
                                                     core::Instant until, const Accept& accept)>;
 
 /// For a core in a child process, where an event takes tens of microseconds instead of one.
-void shrink_with_less_effort(std::uint64_t events = 200'000);
+/// Starting a trial's nodes counts as `events_per_start` events.
+void shrink_with_less_effort(std::uint64_t events = 200'000, std::uint64_t events_per_start = 0);
 
 /// Drops the start of the run and deletes lines, as long as the same checker fails first and at
-/// most 100 ms of simulated time later. The heal stays. The effort is bounded by counting trials
-/// and events, so the result is deterministic but not always minimal.
-Failure shrink(Failure failure, const Trials& trials);
+/// most 100 ms of simulated time later. The heal stays. The work is bounded by counting trials
+/// and events, so the result is deterministic but not always minimal. `effort` scales the bounds.
+Failure shrink(Failure failure, const Trials& trials, std::uint32_t effort);
 
 }  // namespace sim

@@ -31,8 +31,8 @@ struct Words {
 
 Words split(const std::vector<std::string>& all) {
   constexpr std::array switches{"--first", "--json", "--events", "--explain", "--shrink"};
-  constexpr std::array with_value{"--seeds", "--seed",  "--plan",
-                                  "--jobs",  "--until", "--seed-seconds"};
+  constexpr std::array with_value{"--seeds", "--seed",         "--plan",  "--jobs",
+                                  "--until", "--seed-seconds", "--effort"};
   Words words{{all[0], all[1]}, {}};
   for (std::size_t i = 3; i < all.size(); ++i) {
     const bool has_value = std::ranges::count(with_value, all[i]) > 0;
@@ -91,7 +91,9 @@ int simulate(const std::vector<std::string>& arguments) {
   program.flags = command_of(words.ours);
   sys::show_prints();
   // A budget is per request, so a run with fewer of them would break it all the more.
-  sim::shrink_with_less_effort(options->budget.max_ms > 0 ? 0 : 600'000);
+  const std::uint64_t events = options->budget.max_ms > 0 ? 0 : 150'000;
+  constexpr std::uint64_t events_per_node = 120;  // take as long as starting Go's runtime
+  sim::shrink_with_less_effort(events, events_per_node * options->nodes.size());
   if (std::ranges::count(words.simulator, "--explain") > 0 && ::isatty(STDERR_FILENO) == 1) {
     fmt::print(stderr, "Shrinking the run, which can take a minute.\n");
   }

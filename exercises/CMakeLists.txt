@@ -20,7 +20,7 @@ endfunction()
 lab_exercise_objects(harness_main SOURCES harness/main.cpp harness/calls.cpp harness/story.cpp
   LINKS sim child GTest::gtest)
 lab_exercise_objects(harness_no_answer SOURCES harness/no_answer.cpp LINKS core)
-lab_exercise_objects(crash_trace SOURCES harness/crash_trace.cpp LINKS ${CMAKE_DL_LIBS})
+lab_exercise_objects(crash_trace SOURCES harness/crash_trace.cpp harness/sleeps.cpp LINKS ${CMAKE_DL_LIBS})
 
 # Readers build without our warnings. This target has them, for the linters and for editors.
 function(lab_reference_answer name solution)

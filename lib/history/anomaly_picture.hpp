@@ -4,22 +4,29 @@
 #include <algorithm>
 #include <utility>
 
-#include "check/transactions.hpp"
 #include "svg.hpp"
 #include "text.hpp"
+#include "transaction_file.hpp"
 
 namespace isolation {
 
-inline std::string picture_of(const check::Anomaly& anomaly,
-                              const std::vector<check::Transaction>& history) {
+/// `source` names the file and the flags.
+inline std::string picture_of(const check::Anomaly& anomaly, const TransactionFile& file,
+                              std::string_view source) {
   using linearize::concat;
   using linearize::Svg;
-  Svg svg(anomaly.name + ": " + anomaly.about);
+  Svg svg(anomaly.name + ": " + anomaly.about, source);
+  svg.paragraph(concat(
+      "This violates ", check::isolation_names[static_cast<std::size_t>(anomaly.violates)],
+      anomaly.violates == check::Isolation::strict_serializable ? "."
+                                                                : " and every stronger level."));
+  svg.y += 10;
   const auto box = [&](std::uint32_t transaction) {
     check::Anomaly alone;  // explain() lists its transaction after the heading, indented
     alone.transactions = {transaction};
     const int top = std::exchange(svg.y, svg.y + 6);
-    svg.paragraph(check::explain(alone, history)[1].substr(2), "", 44);
+    svg.paragraph(check::explain(alone, file.transactions)[1].substr(2), "", 44);
+    svg.paragraph(file.locations[transaction].text(), "quiet", 44);
     svg.y += 6;
     svg.rectangle(36, top, Svg::right + 4 - 36, svg.y - top, "box");
   };

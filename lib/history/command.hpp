@@ -40,6 +40,9 @@ class Command {
     return code_of(report.status);
   }
 
+  /// Without its directory, which does not belong in a picture for a bug report.
+  std::string file_name() const { return std::filesystem::path(path_).filename(); }
+
   static int code_of(Status status) { return static_cast<int>(status); }
 
  private:

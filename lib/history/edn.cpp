@@ -40,15 +40,19 @@ class EdnReader {
   std::expected<void, std::string> read_all(const TakeValue& take) {
     const char closing = !skip(0) ? '\0' : eat('[') ? ']' : eat('(') ? ')' : '\0';
     bool is_open = closing != '\0';
+    Place place{1};
+    std::size_t begin = 0;
     while (error_.empty() && skip(0) && (is_open || at_ < text_.size())) {
       if (is_open && eat(closing)) {
         is_open = false;
         continue;
       }
-      const std::size_t begin = at_;
+      const std::string_view passed = text_.substr(begin, at_ - begin);
+      place.number += static_cast<std::uint64_t>(std::ranges::count(passed, '\n'));
+      begin = at_;
       JsonValue value;
       if (!read(value, 0)) break;
-      if (const auto taken = take(std::move(value)); !taken) fail(taken.error(), begin);
+      if (const auto taken = take(std::move(value), place); !taken) fail(taken.error(), begin);
     }
     if (!error_.empty()) return std::unexpected(error_);
     return {};

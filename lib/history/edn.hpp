@@ -11,6 +11,7 @@
 #include <string>
 #include <string_view>
 
+#include "location.hpp"
 #include "wire/json_value.hpp"
 
 namespace linearize {
@@ -18,7 +19,7 @@ namespace linearize {
 /// Whether `text` begins like a history in EDN, and unlike one in JSON.
 bool is_edn(std::string_view text);
 
-using TakeValue = std::function<std::expected<void, std::string>(wire::JsonValue value)>;
+using TakeValue = std::function<std::expected<void, std::string>(wire::JsonValue, Place)>;
 
 /// Passes each top-level value to `take`, or each element if they are wrapped in a vector or list.
 /// Stops at the first error, its own or that of `take`, and puts "line N: " before it.

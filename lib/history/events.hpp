@@ -19,7 +19,7 @@ inline std::expected<void, std::string> read_json_lines(std::string_view text,
     if (line.find_first_not_of(" \t\r") == std::string_view::npos) continue;
     auto value = wire::parse_json(line, {.max_bytes = longest_line, .zero_fractions = true});
     const auto taken = value
-                           ? take(std::move(*value))
+                           ? take(std::move(*value), {number})
                            : std::unexpected(value.error().what + "; a line holds one JSON object");
     if (!taken) return std::unexpected("line " + std::to_string(number) + ": " + taken.error());
   }
@@ -33,7 +33,7 @@ inline std::expected<void, std::string> read_json_array(std::string_view text,
   std::uint64_t number = 0;
   for (wire::JsonValue& event : std::get<wire::JsonArray>(tree->held)) {
     ++number;
-    if (const auto taken = take(std::move(event)); !taken)
+    if (const auto taken = take(std::move(event), {number, false}); !taken)
       return std::unexpected("event " + std::to_string(number) + ": " + taken.error());
   }
   return {};

@@ -83,8 +83,9 @@ class HistoryReader {
   explicit HistoryReader(ModelName model) : model_(model) {}
 
   // The error lacks only the number of the line.
-  std::expected<void, std::string> read_event(const JsonObject& object) {
+  std::expected<void, std::string> read_event(const JsonObject& object, Place place) {
     object_ = &object;
+    place_ = place;
     if (text("process") == "nemesis") return {};  // what was done to the system, and by no client
     const auto process = number("process", "it tells the clients apart");
     if (!process) return std::unexpected(process.error());
@@ -197,6 +198,7 @@ class HistoryReader {
     Entry entry;
     entry.process = process;
     entry.called = time;
+    entry.location.add(place_, *object_);
     const auto f = function();
     if (!f) return Problem(f.error());
     entry.function = *f;
@@ -226,6 +228,7 @@ class HistoryReader {
     free_since_[process] = time;
     entry.has_failed = type == "fail";
     entry.returned = time;
+    entry.location.add(place_, *object_);
     if (type != "ok") return {};
     entry.is_answered = true;
     const JsonValue* value = member("value");
@@ -236,6 +239,7 @@ class HistoryReader {
 
   ModelName model_;
   const JsonObject* object_ = nullptr;
+  Place place_;
   std::vector<Entry> entries_;
   std::map<std::int64_t, std::uint64_t> open_;       // by process: its entry
   std::map<std::int64_t, std::int64_t> free_since_;  // by process
@@ -270,7 +274,7 @@ struct Conventions {
 std::expected<Conventions, std::string> conventions_of(std::string_view text) {
   Conventions found;
   const bool in_edn = is_edn(text);
-  const auto read = read_events(text, [&](JsonValue event) -> std::expected<void, std::string> {
+  const auto inspect = [&](JsonValue event, Place) -> std::expected<void, std::string> {
     if (!std::holds_alternative<JsonObject>(event.held)) {
       return std::unexpected(
           in_edn ? "an event in EDN is a map, such as {:process 0, :type :invoke, ...}"
@@ -288,8 +292,8 @@ std::expected<Conventions, std::string> conventions_of(std::string_view text) {
                               std::holds_alternative<wire::JsonArray>(pair->back().held);
     found.has_keys_in_values |= is_read || is_keyed_cas;
     return {};
-  });
-  if (!read) return std::unexpected(read.error());
+  };
+  if (const auto read = read_events(text, inspect); !read) return std::unexpected(read.error());
   return found;
 }
 
@@ -303,7 +307,7 @@ std::expected<std::vector<Entry>, std::string> read_history(std::string_view con
   if (!conventions) return std::unexpected(conventions.error() + ".");
   HistoryReader reader(model);
   std::int64_t position = 0;
-  const auto read = read_events(*text, [&](JsonValue event) {
+  const auto read = read_events(*text, [&](JsonValue event, Place place) {
     JsonObject added;  // these come first, so they replace the event's own
     if (!conventions->has_times) added.push_back({"time", {++position}});
     if (wire::JsonArray* pair = pair_in(event); pair && conventions->has_keys_in_values) {
@@ -311,7 +315,7 @@ std::expected<std::vector<Entry>, std::string> read_history(std::string_view con
       added.push_back({"value", std::move(pair->back())});
     }
     std::ranges::move(std::get<JsonObject>(event.held), std::back_inserter(added));
-    return reader.read_event(added);
+    return reader.read_event(added, place);
   });
   if (!read) return std::unexpected(read.error() + ".");
   std::vector<Entry> entries = reader.take();

@@ -8,6 +8,8 @@
 #include <string_view>
 #include <vector>
 
+#include "location.hpp"
+
 namespace linearize {
 
 // A value of a register, or of a key: the canonical text of its JSON; nothing for null.
@@ -26,6 +28,7 @@ struct Entry {
   std::int64_t called = 0;   // nanoseconds
   std::int64_t returned = 0;
   bool has_times = true;  // if not, those two count the file's events from 1
+  Location location = {};
 
   bool has_ended() const { return is_answered || has_failed; }
   /// Whether this is the write that represents the key's initial value.

@@ -52,7 +52,11 @@ Report undecided(std::string_view cause) {
 std::optional<Report> missing_evidence(const History& history) {
   const auto any = [&](auto test) { return std::ranges::any_of(history, test); };
   if (!any(is_committed)) return undecided("no transaction committed");
-  if (!any(reads)) return Report{Status::holds, "nothing was checked: no transaction reads\n"};
+  if (!any(reads)) {
+    return Report{.status = Status::holds,
+                  .text = "nothing was checked: no transaction reads\n",
+                  .nothing_checked = true};
+  }
   if (!any([](const auto& one) { return is_committed(one) && reads(one); }))
     return undecided("no transaction that reads committed");
   bool has_appends = false;
@@ -118,7 +122,7 @@ std::string json_of_anomaly(const check::Anomaly& anomaly, const History& histor
 
 }  // namespace
 
-Report check_file(std::string_view content, std::string_view level,
+Report check_file(std::string_view content, std::string_view file_name, std::string_view level,
                   const linearize::Progress& progress) {
   const auto strongest =
       std::ranges::find(check::isolation_names, level) - check::isolation_names.begin();
@@ -127,30 +131,31 @@ Report check_file(std::string_view content, std::string_view level,
   progress("Reading the file");
   const auto text = wire::file_text(content);
   if (!text) return {Status::invalid, std::string(text.error())};
-  const auto history = read_transactions(*text);
-  if (!history) return {Status::invalid, history.error()};
-  if (history->empty()) return {Status::invalid, "has no transactions"};
-  progress(concat("Searching ", history->size(), " transactions for cycles"));
-  const auto anomalies = check::find_anomalies(*history);
+  const auto file = read_transactions(*text);
+  if (!file) return {Status::invalid, file.error()};
+  const History& history = file->transactions;
+  if (history.empty()) return {Status::invalid, "has no transactions"};
+  progress(concat("Searching ", history.size(), " transactions for cycles"));
+  const auto anomalies = check::find_anomalies(history);
   if (!anomalies) return {Status::invalid, anomalies.error()};
 
-  Report report = missing_evidence(*history).value_or(
-      Report{Status::holds, table_of_levels(*history, *anomalies)});
+  Report report = missing_evidence(history).value_or(
+      Report{Status::holds, table_of_levels(history, *anomalies)});
   report.json_members = concat(
-      R"(,"transactions":)", history->size(), R"(,"anomalies":)",
-      json_array(*anomalies, [&](const auto& one) { return json_of_anomaly(one, *history); }));
+      R"(,"transactions":)", history.size(), R"(,"anomalies":)",
+      json_array(*anomalies, [&](const auto& one) { return json_of_anomaly(one, history); }));
   const check::Anomaly* drawn = nullptr;  // the first with a cycle, or else the first
   for (const check::Anomaly& anomaly : *anomalies) {
     if (static_cast<int>(anomaly.violates) > strongest) break;
     if (drawn == nullptr || (drawn->cycle.empty() && !anomaly.cycle.empty())) drawn = &anomaly;
     report.text += "\n";
-    for (const std::string& line : check::explain(anomaly, *history)) report.text += line + "\n";
+    for (const std::string& line : check::explain(anomaly, history)) report.text += line + "\n";
   }
   if (drawn != nullptr) {
     report.status = Status::violated;
-    report.svg = picture_of(*drawn, *history);
+    report.svg = picture_of(*drawn, *file, concat(file_name, ", checked with --level ", level));
   }
-  if (report.status == Status::holds) report.text += vanished_appends(*history, level);
+  if (report.status == Status::holds) report.text += vanished_appends(history, level);
   return report;
 }
 

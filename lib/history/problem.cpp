@@ -53,13 +53,45 @@ class Diagnosis {
   Finding find(const Entries& shrunk) const {
     if (model_ == ModelName::lock) return last_.value ? of_acquire() : of_release();
     if (last_.function == Function::write || last_.function == Function::append) return {};
-    const Value& seen = last_.function == Function::cas ? last_.from : last_.value;
+    const Value& seen = needed();
     if (appends_.contains("")) return {};  // it could be anywhere in a value
     if (appends_.empty() || seen == "") return of_register(seen);
     return of_list(seen ? std::string_view(*seen) : "", shrunk);
   }
 
+  /// Adds the operations that a reader would suspect of explaining the last operation, but which
+  /// cannot: an attempt that failed, and a release that began too late.
+  void add_suspects(Counterexample& found) const {
+    Entries& evidence = found.evidence;
+    const Entries failed = matching(others_, [&](const Entry& one) {
+      return failed_in_time(one) && would_have_explained(one, evidence);
+    });
+    if (std::ranges::none_of(evidence, &Entry::has_failed)) evidence = last_and(failed, evidence);
+    if (found.holder == nullptr) return;
+    const Entries late = matching(others_, [&](const Entry& one) {
+      return one.from == found.holder->value && one.called > last_.returned;
+    });
+    if (!late.empty()) evidence.push_back(late.front());
+  }
+
  private:
+  /// The value that the last operation found.
+  const Value& needed() const { return last_.function == Function::cas ? last_.from : last_.value; }
+
+  bool failed_in_time(const Entry& one) const {
+    return one.has_failed && one.called <= last_.returned;
+  }
+
+  /// Whether `attempt` would have left the needed value after all of the evidence had begun.
+  bool would_have_explained(const Entry& attempt, const Entries& evidence) const {
+    const auto is_later = [&](const Entry* one) { return one->called > attempt.returned; };
+    const auto is_its_acquire = [&](const Entry* one) { return one->value == attempt.from; };
+    const bool is_release = model_ == ModelName::lock && !attempt.value;
+    return overwrites(attempt) && attempt.value == needed() &&
+           std::ranges::none_of(evidence, is_later) &&
+           (!is_release || std::ranges::any_of(evidence, is_its_acquire));
+  }
+
   /// Those that may have taken effect before the last operation ended.
   Entries in_time(const Entries& entries) const {
     return matching(entries,
@@ -135,7 +167,8 @@ class Diagnosis {
         holder == last_.process
             ? concat("client ", holder, " already held the lock")
             : concat("clients ", holder, " and ", last_.process, " held the lock at the same time"),
-        {holders.back()}};
+        {holders.back()},
+        holders.back()};
   }
 
   /// Splits `text` into written values. The error is how much of it can be split, which is all of
@@ -203,9 +236,11 @@ class Diagnosis {
                               {must.back()}};
       }
       const Entries& bound = count > may.size() ? may : must;
+      const Entries failed = matching(
+          appends, [&](const Entry& one) { return count > may.size() && failed_in_time(one); });
       return Counterexample{
           concat(name(item), " appears ", times(count), ", but was appended ", times(bound.size())),
-          bound};
+          last_and(failed, bound)};
     }
     return {};
   }
@@ -256,11 +291,13 @@ class Diagnosis {
 }  // namespace
 
 Counterexample find_problem(const Entries& of_key, const Entries& shrunk, ModelName model) {
-  Finding found = Diagnosis(of_key, *shrunk.back(), model).find(shrunk);
-  if (!found) return {"the last operation below contradicts the others", shrunk};
-  std::ranges::stable_sort(found->evidence, {}, &Entry::called);
-  found->evidence.push_back(shrunk.back());
-  return *found;
+  const Diagnosis diagnosis(of_key, *shrunk.back(), model);
+  Counterexample found = diagnosis.find(shrunk).value_or(Counterexample{
+      "the last operation below contradicts the others", {shrunk.begin(), shrunk.end() - 1}});
+  diagnosis.add_suspects(found);
+  std::ranges::stable_sort(found.evidence, {}, &Entry::called);
+  found.evidence.push_back(shrunk.back());
+  return found;
 }
 
 }  // namespace linearize

@@ -22,6 +22,8 @@ Entries matching(const Entries& entries, Test test) {
 struct Counterexample {
   std::string problem;  // in words
   Entries evidence;     // by time of call, except that the unexplained operation is last
+  const Entry* holder =
+      nullptr;  // the acquisition in the evidence whose lock was never released in time
 };
 
 /// `of_key` includes failed operations. `shrunk` is the search's own counterexample, which is the

@@ -19,6 +19,7 @@ struct Report {
   std::string text;
   std::string json_members = {};  // those after "verdict" and "text", each with a leading comma
   std::string svg = {};           // empty without a counterexample
+  bool nothing_checked = false;   // it holds only because no operation reads
 };
 
 /// Receives the name of each phase of a check as it begins.
@@ -29,7 +30,8 @@ inline std::string json_of(const Report& report) {
   constexpr std::array<const char*, 4> verdicts = {"holds", "violated", "undecided", "invalid"};
   const std::string json =
       concat(R"({"verdict":")", verdicts[static_cast<std::size_t>(report.status)], R"(","text":)",
-             wire::json_quoted(report.text), report.json_members, "}\n");
+             wire::json_quoted(report.text), report.json_members,
+             report.nothing_checked ? R"(,"nothing_checked":true)" : "", "}\n");
   std::string valid;  // EDN may hold any bytes
   for (const std::string_view character : characters(json)) valid += character;
   return valid;

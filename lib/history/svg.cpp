@@ -20,7 +20,7 @@ text { font: 13px Menlo, Consolas, "DejaVu Sans Mono", monospace; fill: var(--in
 .title { font-weight: bold } .quiet { fill: var(--quiet, #555) } .paper { fill: var(--paper, #fff) }
 .box { fill: var(--box, #def) } .bad { fill: var(--bad, #b22) } .band { fill: var(--band, #fee) }
 .box, .open, .line { stroke: var(--edge, #05b); stroke-width: 1.5 }
-.open, .line { fill: none } .open { stroke-dasharray: 4 3 }
+.open, .line { fill: none } .open { stroke-dasharray: 4 3 } .held { fill: var(--edge, #05b) }
 </style>
 )";
 
@@ -51,8 +51,9 @@ std::size_t line_length(std::span<const std::string_view> text, int columns) {
 
 }  // namespace
 
-Svg::Svg(std::string_view title) : title_(escaped(characters(title))) {
+Svg::Svg(std::string_view title, std::string_view source) : title_(escaped(characters(title))) {
   paragraph(title, "title");
+  paragraph(source, "quiet");
   y += 10;
 }
 

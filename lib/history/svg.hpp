@@ -13,14 +13,14 @@ class Svg {
   static constexpr int column_px = 8;  // of a monospace font of 13 px, rounded up
   static constexpr std::size_t most_rows = 20;
 
-  /// `title` is the first paragraph, and the picture's accessible name.
-  explicit Svg(std::string_view title);
+  /// `title` is the first paragraph, and the picture's accessible name. `source` follows it.
+  Svg(std::string_view title, std::string_view source);
 
   /// Wraps `text` between x and the right edge, and moves y below it. Any bytes stay text, and
   /// those beyond twelve lines are left out. `style` is "", "quiet" or "title".
   void paragraph(std::string_view text, std::string_view style = "", int x = left);
 
-  /// Shapes are drawn behind the text. `style` is "box", "bad", "open", "band" or "line".
+  /// Shapes are drawn behind the text. `style` is "box", "bad", "open", "held", "band" or "line".
   void rectangle(int x, int top, int width, int height, std::string_view style);
   void path(std::string_view commands, std::string_view style);
 

@@ -10,9 +10,10 @@
 
 namespace linearize {
 
-/// `possible` is what the unexplained read could have found, if that is known.
+/// `possible` is what the unexplained read could have found, if that is known. `source` names
+/// the file and the flags.
 Report tell(const Counterexample& found, const std::vector<Value>& possible,
-            std::uint64_t operations_of_key, ModelName model);
+            std::uint64_t operations_of_key, ModelName model, std::string_view source);
 
 /// As JSON, without the beginning of a long value.
 std::string shown(const Value& value, ModelName model);

@@ -64,11 +64,11 @@ std::expected<check::ListAccess, std::string> access_of(const JsonValue& value, 
 /// Pairs each completion with its process's invocation. The order of the events is the clock.
 class TransactionReader {
  public:
-  Done take(const JsonValue& value) {
+  Done take(const JsonValue& value, linearize::Place place) {
     const auto* event = std::get_if<wire::JsonObject>(&value.held);
     if (event == nullptr) return Problem(R"(an event must be an object with "type" and "value")");
     const core::Instant now{core::Duration(++events_)};
-    if (field<wire::JsonObject>(*event, "request") != nullptr) return take_request(*event);
+    if (field<wire::JsonObject>(*event, "request") != nullptr) return take_request(*event, place);
     if (const auto* name = field<std::string>(*event, "process")) {
       if (*name == "nemesis") return {};
       return Problem(R"("process" must be an integer, or "nemesis")");
@@ -86,6 +86,8 @@ class TransactionReader {
     }
     if (is_new) history_.emplace_back();  // without an invocation, it may have begun at any time
     check::Transaction& transaction = history_[open->second];
+    locations_.resize(history_.size());
+    locations_[open->second].add(place, *event);
     const auto* index = field<std::int64_t>(*event, "index");
     transaction.name = "T" + std::to_string(index != nullptr ? *index : events_ - 1);
     const auto* name = field<std::string>(*event, "name");
@@ -98,11 +100,11 @@ class TransactionReader {
     return is_new || type == "ok" ? read_accesses(*event, "value", transaction) : Done{};
   }
 
-  std::vector<check::Transaction> finish() { return std::move(history_); }
+  TransactionFile finish() { return {std::move(history_), std::move(locations_)}; }
 
  private:
   /// A line of the history.jsonl of ./lab maelstrom, which has a whole transaction and its times.
-  Done take_request(const wire::JsonObject& line) {
+  Done take_request(const wire::JsonObject& line, linearize::Place place) {
     const auto time = [&](std::string_view name) {
       const auto* us = field<std::int64_t>(line, name);
       return core::Instant(core::Duration(us != nullptr ? *us : 0));
@@ -127,7 +129,9 @@ class TransactionReader {
     // A final append only tests progress: it may be repeated, and nobody reads its key.
     const auto* is_final = field<bool>(line, "final");
     const bool appends = !transaction.accesses.empty() && transaction.accesses.front().appended;
-    if (is_final == nullptr || !*is_final || !appends) history_.push_back(std::move(transaction));
+    if (is_final != nullptr && *is_final && appends) return {};
+    history_.push_back(std::move(transaction));
+    locations_.emplace_back().add(place, line);
     return {};
   }
 
@@ -147,17 +151,17 @@ class TransactionReader {
   }
 
   std::vector<check::Transaction> history_;
+  std::vector<linearize::Location> locations_;
   std::map<std::int64_t, std::uint64_t> open_;  // by process
   std::int64_t events_ = 0;
 };
 
 }  // namespace
 
-std::expected<std::vector<check::Transaction>, std::string> read_transactions(
-    std::string_view text) {
+std::expected<TransactionFile, std::string> read_transactions(std::string_view text) {
   TransactionReader reader;
   const Done done =
-      linearize::read_events(text, [&](const JsonValue& event) { return reader.take(event); });
+      linearize::read_events(text, std::bind_front(&TransactionReader::take, &reader));
   if (!done) return Problem(done.error());
   return reader.finish();
 }

@@ -8,11 +8,16 @@
 #include <vector>
 
 #include "check/transactions.hpp"
+#include "location.hpp"
 
 namespace isolation {
 
+struct TransactionFile {
+  std::vector<check::Transaction> transactions;
+  std::vector<linearize::Location> locations;  // one for each transaction
+};
+
 /// The error says where the problem is, and what belongs there.
-std::expected<std::vector<check::Transaction>, std::string> read_transactions(
-    std::string_view text);
+std::expected<TransactionFile, std::string> read_transactions(std::string_view text);
 
 }  // namespace isolation

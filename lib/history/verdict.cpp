@@ -76,7 +76,10 @@ Report explain(const Entries& of_key, ModelName model, const Options& options) {
   std::vector<Value> possible;
   for (const auto& value : possible_finds<M>(object, offence.back(), bounds))
     possible.push_back(value.text);
-  return tell(find_problem(of_key, shrunk, model), possible, count_operations(of_key), model);
+  const std::string source = concat(options.file_name, ", checked with --model ", options.model,
+                                    options.initial ? " --initial " + *options.initial : "");
+  const Entries recorded = matching(of_key, [](const Entry& one) { return !one.is_initial(); });
+  return tell(find_problem(of_key, shrunk, model), possible, recorded.size(), model, source);
 }
 
 /// Only a read or a compare-and-set can contradict an order.
@@ -157,6 +160,7 @@ Report check_entries(const std::vector<Entry>& recorded, const Value& initial, M
                          ", and record the history again.\n");
   } else if (std::ranges::none_of(recorded, observes)) {
     report.text += "None of them reads, so nothing was checked.\n";
+    report.nothing_checked = true;
   }
   return report;
 }

@@ -13,6 +13,7 @@ struct Options {
   std::optional<std::string> initial;  // JSON
   std::uint32_t timeout_s = 60;        // for the verdict, and again for the counterexample
   Progress progress = [](std::string_view) {};
+  std::string file_name = {};  // for the picture
 };
 
 Report check_file(std::string_view content, const Options& options);

@@ -27,7 +27,7 @@ async function drop(page, text, times = 1) {
   const dataTransfer = await page.evaluateHandle(
     (given) => {
       const transfer = new DataTransfer();
-      transfer.items.add(new File([given.text.repeat(given.times)], 'mine.jsonl'));
+      transfer.items.add(new File([given.text.repeat(given.times)], 'mïne.jsonl'));
       return transfer;
     },
     { text, times },
@@ -50,7 +50,14 @@ test('a dropped history is checked and drawn without leaving the browser [short]
   ]) {
     await widget.getByRole('button', { name }).press('Enter');
     await shows(words);
+    await page.waitForFunction(() => {
+      const result = document.querySelector('lab-history :is(img, pre)').getBoundingClientRect();
+      const verdict = document.querySelector('.history-status').getBoundingClientRect();
+      return verdict.top >= 0 && result.height > 20 && result.bottom <= innerHeight;
+    });
   }
+  await drop(page, '{:process 0 :type :invoke :f :write :value 1} {:process 0 :type :ok :f :write}');
+  await shows('Nothing to check: mïne.jsonl');
 
   const uploads = [];
   page.context().on('request', (request) => {
@@ -62,12 +69,13 @@ test('a dropped history is checked and drawn without leaving the browser [short]
   await shows('"<b>bold</b>" was never written');
   await widget.locator('img').evaluate((picture) => picture.decode());
   const [download] = await Promise.all([page.waitForEvent('download'), widget.getByText('Save as SVG').click()]);
-  assert.match(readFileSync(await download.path(), 'utf8'), /client 0 read "&lt;b&gt;bold/);
+  const saved = readFileSync(await download.path(), 'utf8');
+  assert.match(saved, /mïne.jsonl, checked with --model cas.*client 0 read "&lt;b&gt;bold/s);
   assert.deepEqual(uploads, []);
   assert.deepEqual([...(await inaccessible(page)), ...(await wider(page))], []);
   await widget.getByLabel('Initial value').fill('"<b>bold</b>"');
   await widget.getByLabel('Initial value').press('Enter');
-  await shows('No violation: mine.jsonl');
+  await shows('No violation: mïne.jsonl');
 
   await widget.getByLabel('Initial value').clear();
   await widget.getByLabel('Initial value').press('Enter');
@@ -78,7 +86,7 @@ test('a dropped history is checked and drawn without leaving the browser [short]
   await shows('Canceled.');
 
   await drop(page, ' ', (64 << 20) + 1);
-  await shows('mine.jsonl is larger than 64 MiB');
+  await shows('mïne.jsonl is larger than 64 MiB');
   await drop(page, '{');
   await shows('line 1: JSON');
   assert.deepEqual(trouble(page), []);

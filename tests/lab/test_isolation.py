@@ -50,6 +50,7 @@ class Isolation(LabTest):
             self.assert_says(2, "no append committed or was read", events((ending, append), ("ok", read)))
         self.assert_says(0, "holds", events(("info", append), ("ok", [["r", "x", [1]]])))
         self.assert_says(0, "nothing was checked", events(("ok", append)))
+        self.assert_says(0, '"nothing_checked":true', events(("ok", append)), "--json")
 
     def test_a_write_that_vanished_is_reported_although_the_level_holds(self):
         lost = [("ok", [["append", "x", 1]]), ("ok", [["r", "x", []]])]
@@ -81,6 +82,8 @@ class Isolation(LabTest):
         drawn = "".join(text.text for text in ElementTree.parse(picture).iterfind("{*}text"))
         for step in anomaly["cycle"]:
             self.assertIn(step["reason"], drawn)
+        for words in ("checked with --level", "This violates serializable", "lines 1 and 3", "lines 2 and 4"):
+            self.assertIn(words, drawn)
         self.assert_says(1, "G1a", EDN, "--svg", picture)
         self.assertIn("(aborted)", picture.read_text())
 

@@ -64,6 +64,7 @@ class Linearize(LabTest):
             self.assert_judged(2, "no read or cas", [*written, *call(2, "read", None, None, 2, 3, ending)], "register")
         self.assert_judged(2, "no operation succeeded", written[:1], "register")
         self.assert_judged(0, "nothing was checked", written, "register")
+        self.assertTrue(json.loads(self.judge(written, "register", "--json").stdout)["nothing_checked"])
         self.assert_judged(2, "the history has no operations", [], "kv")
         self.assert_judged(2, "the history has no operations", ["[]"], "kv")
 
@@ -134,6 +135,57 @@ class Linearize(LabTest):
         self.assert_problem("client 1 did not hold the lock", [1, 2, 1], locking(*start, (1, "release")), "lock")
         self.assert_judged(2, "no operation succeeded", locking((1, "acquire", "fail")), "lock")
         self.assert_judged(3, "needs --model lock", locking(*start), "cas")
+
+    def draw(self, lines, model, *more) -> tuple[str, dict]:
+        """The picture's text, and the left and right edges of the last bar of each style."""
+        picture = self.state.parent / "picture.svg"
+        self.assert_judged(1, "not linearizable", lines, model, "--svg", picture, *more)
+        svg = ElementTree.parse(picture).getroot()
+        bars = {bar.get("class"): (int(bar.get("x")), int(bar.get("x")) + int(bar.get("width")))
+                for bar in svg.iterfind("{*}rect[@x]")}
+        return " ".join(text.text.strip() for text in svg.iterfind("{*}text")), bars
+
+    def test_the_evidence_has_the_failed_attempt_that_would_have_explained_it(self):
+        lines = in_turn((4, "write", 1, "fail"), (1, "write", 1), (2, "write", 2), (3, "write", 1, "fail"),
+                        (5, "write", 5, "fail"), (9, "read", 1), (6, "write", 1, "fail"))
+        self.assert_problem("1 is stale: client 2 had already written 2", [1, 2, 3, 9], lines, "register")
+        lines = in_turn((1, "append", "a;", "fail"), (2, "append", "a;"), (9, "get", "a;a;"), key="x")
+        self.assert_problem('"a;" appears twice, but was appended once', [1, 2, 9], lines, "kv")
+        self.assert_judged(1, "from 3 operations", lines, "kv")
+
+    def test_a_lock_is_drawn_as_held_until_a_release_that_failed_or_came_too_late(self):
+        both = [*call(0, "acquire", None, None, 0, 1), *call(1, "acquire", None, None, 4, 5)]
+        both += call(2, "release", None, None, 3, 4, "fail")  # not the holder's
+        for release, words, edge in [((2, 6, "fail"), "tried to release the lock from 2 ms to 6 ms, but failed", 1),
+                                     ((7, 8, "ok"), "released the lock from 7 ms to 8 ms", 0)]:
+            lines = both + call(0, "release", None, None, *release)
+            self.assert_problem("clients 0 and 1 held the lock at the same time", [0, 0, 1], lines, "lock")
+            text, bars = self.draw(lines, "lock")
+            self.assertIn(f"client 0 held the lock client 0 {words}", text)
+            self.assertLess(bars["held"][0], bars["bad"][0])
+            self.assertEqual(bars["held"][1], bars["open" if edge else "box"][edge])
+
+    def test_the_picture_says_where_each_operation_is_in_the_file(self):
+        events = [line(1, "invoke", "write", 1, 0), *call(2, "read", None, 1, 1, 2), *call(2, "read", None, 0, 3, 4)]
+        edn = [f"{{:process 0 :type :{kind} :f :read\n :value 7 :index {index}}}"
+               for kind, index in (("invoke", 40), ("ok", 41))]
+        for lines, places in [(["", *events], ["(line 2)", "(lines 3 and 4)", "(lines 5 and 6)"]),
+                              ([json.dumps(events)], ["(event 1)", "(events 4 and 5)"]),
+                              (["; a comment", *edn], ["(lines 2 and 4, index 40 and 41)"])]:
+            text, _ = self.draw(lines, "register", "--initial", "0")
+            self.assertIn("the register history.jsonl, checked with --model register --initial 0", text)
+            for place in places:
+                self.assertIn(place, text)
+            self.assert_judged(1, places[-1], lines, "register", "--initial", "0")
+
+    def test_times_have_only_the_digits_that_tell_them_apart(self):
+        for called, returned, words in [(15_496_369, 54_259_644, "from 15 ms to 54 ms"),
+                                        (15_496_369, 15_499_000, "from 15.496 ms to 15.499 ms"),
+                                        (103_080_135_315, 103_581_900_000, "from 103.080 s to 103.581 s"),
+                                        (10**18, 10**18 + 1, "to 1000000000.000000001 s")]:
+            lines = call(1, "read", None, 7, 0, 0)
+            lines[0]["time"], lines[1]["time"] = called, returned
+            self.assert_judged(1, words, lines, "register")
 
     def test_the_picture_keeps_values_as_text_and_operations_in_their_order(self):
         picture, hostile = self.state.parent / "picture.svg", "<a>&\x01" + "\u00e9" * 70

@@ -12,5 +12,7 @@ int main(int argc, char** argv) {
   if (const auto ended = flags.parse(argc, argv)) {
     return *ended == 0 ? 0 : Command::code_of(linearize::Status::invalid);
   }
-  return command.run([&](std::string_view file) { return isolation::check_file(file, level); });
+  return command.run([&](std::string_view file) {
+    return isolation::check_file(file, command.file_name(), level);
+  });
 }

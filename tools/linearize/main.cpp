@@ -16,5 +16,6 @@ int main(int argc, char** argv) {
     return *ended == 0 ? 0 : Command::code_of(linearize::Status::invalid);
   }
   if (flags.given("--initial")) options.initial = initial;
+  options.file_name = command.file_name();
   return command.run([&](std::string_view file) { return linearize::check_file(file, options); });
 }

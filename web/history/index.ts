@@ -76,7 +76,7 @@ class LabHistory extends HTMLElement {
       const files = event.dataTransfer?.files;
       if (!files?.length) return;
       event.preventDefault();
-      this.scrollIntoView({ block: "nearest" });
+      this.#reveal();
       if (files.length > 1) this.#reject("Drop one file at a time.");
       else this.#check(files[0]);
     });
@@ -110,12 +110,17 @@ class LabHistory extends HTMLElement {
     );
     const seconds = element("span", {});
     this.#details.append(element("p", {}, element("progress", { ariaLabel: "Checking" }), seconds, cancel));
-    const bytes = await file.arrayBuffer().catch(() => undefined);
+    const start = await file
+      .slice(0, 1 << 20)
+      .text()
+      .catch(() => "");
+    const args = (this.#flags.value || detect(start)).split(" ");
+    const initial = args[0] === "--model" ? this.#initial.value.trim() : "";
+    const input = new Blob([`${file.name.replaceAll("\n", " ")}\n${initial}\n`, file]);
+    const bytes = await input.arrayBuffer().catch(() => undefined);
     if (signal.aborted) return;
     if (!bytes) return this.#reject(`${file.name} cannot be read. If it is a file that has changed, choose it again.`);
 
-    const args = (this.#flags.value || detect(new TextDecoder().decode(bytes.slice(0, 1 << 20)))).split(" ");
-    const initial = args[0] === "--model" ? this.#initial.value.trim() : "";
     const about = `${file.name}, checked with ${args.join(" ")}${initial && ` --initial ${initial}`}`;
     const began = performance.now();
     const timer = setInterval(
@@ -133,9 +138,7 @@ class LabHistory extends HTMLElement {
       if (typeof data === "string") this.#status.textContent = `${data}…`;
       else this.#show(data, about, file.name);
     };
-    worker.postMessage({ module: this.#module, args: initial ? [...args, initial] : args, bytes } satisfies Job, [
-      bytes,
-    ]);
+    worker.postMessage({ module: this.#module, args, bytes } satisfies Job, [bytes]);
   }
 
   /** Stops any check and replaces its output. The signal fires at the next reset. */
@@ -153,16 +156,28 @@ class LabHistory extends HTMLElement {
   #reject(reason: string): void {
     this.#reset(`${HEADINGS.invalid}: ${reason}`);
     this.#status.dataset.verdict = "invalid";
+    this.#reveal();
   }
 
-  #show({ verdict, text, svg }: Result, about: string, name: string): void {
-    const signal = this.#reset(`${HEADINGS[verdict]}: ${about}`, element("pre", {}, text));
-    this.#status.dataset.verdict = verdict;
-    if (!svg) return;
+  /** Scrolls as little as possible to show the verdict, and as much as fits between it and `last`. */
+  #reveal(last?: Element): void {
+    last?.scrollIntoView({ block: "nearest", behavior: "instant" });
+    this.#status.scrollIntoView({ block: "nearest", behavior: "instant" });
+  }
+
+  #show({ verdict, text, svg, nothing_checked }: Result, about: string, name: string): void {
+    const output = element("pre", {}, text);
+    const signal = this.#reset(`${nothing_checked ? "Nothing to check" : HEADINGS[verdict]}: ${about}`, output);
+    this.#status.dataset.verdict = nothing_checked ? "undecided" : verdict;
+    if (!svg) {
+      this.#reveal(output);
+      return;
+    }
     const url = URL.createObjectURL(new Blob([svg], { type: "image/svg+xml" }));
     signal.onabort = () => URL.revokeObjectURL(url);
     const save = element("a", { href: url, download: `${name.replace(/\.\w+$/, "")}.svg` }, "Save as SVG");
     const picture = element("img", { src: url, alt: "The counterexample, which the text below also describes" });
+    picture.onload = () => signal.aborted || this.#reveal(save);
     this.#details.prepend(picture, element("p", {}, save));
   }
 }

@@ -4,6 +4,7 @@ import { ConsoleStdout, File, OpenFile, WASI } from "@bjorn3/browser_wasi_shim";
 export interface Job {
   module: WebAssembly.Module;
   args: string[];
+  /** The standard input that web/modules/history_checker.cpp describes. */
   bytes: ArrayBuffer;
 }
 
@@ -11,6 +12,7 @@ export interface Result {
   verdict: "holds" | "violated" | "undecided" | "invalid";
   text: string;
   svg?: string;
+  nothing_checked?: boolean;
 }
 
 /** A string is the name of a phase that has begun. */

@@ -8,7 +8,7 @@
 int main(int argc, char** argv) {
   const auto history = isolation::read_transactions(argc > 1 ? argv[1] : "");
   const auto anomalies =
-      history ? check::find_anomalies(*history) : std::unexpected(history.error());
+      history ? check::find_anomalies(history->transactions) : std::unexpected(history.error());
   if (!anomalies) {
     std::fputs(anomalies.error().c_str(), stderr);
     return 1;

@@ -8,6 +8,7 @@ import { isWorkload, type Task } from "./exercise.ts";
 
 // A script reports progress after each step, but compiled code only after each test or command.
 const TIMEOUT_SECONDS = { script: 10, test: 10, sim: 30, replay: 300 };
+const RETRY_TIMEOUT_FACTOR = 3;
 
 const SHOWN_SUSPECTS = 3;
 const compiler = new Remote<Compilation, Compiled>("compiler.js");
@@ -78,7 +79,10 @@ export async function prepareFor(task: Task): Promise<void> {
   if (task.language !== "c++") await prepare(await coreOf(task, task.step.starter, () => {}));
 }
 
-/** A script stops its own endless loops. C++ that hangs is compiled again with guards, to find the line. */
+/**
+ * A command that stalls runs once more with a longer timeout, because the device may have been busy. A script stops
+ * its own endless loops, and C++ is compiled again with guards, which find the line.
+ */
 export function executorOf(
   task: Task,
   files: Files,
@@ -91,8 +95,10 @@ export function executorOf(
     try {
       return await execute(command, options);
     } catch (error) {
-      if (!(error instanceof Stalled) || kind === "script" || kind === "replay") throw error;
-      report("Your code does not finish. Looking for the loop…");
+      if (!(error instanceof Stalled) || kind === "replay") throw error;
+      options.timeoutSeconds *= RETRY_TIMEOUT_FACTOR;
+      report("There is no progress. Trying again, and looking for an endless loop…");
+      if (kind === "script") return execute(command, options);
       const guarded = { build: task.exercise.cpp, files: withGiven(task, files), guardsLoops: true };
       const { module } = await compiler.call(guarded, { signal, timeoutSeconds: 600 });
       if (!module) throw error;

@@ -31,8 +31,8 @@ export interface Host {
   failed(failures: Failure[]): void;
   /** The answer passes, but breaks the advisory promise. */
   warned(warning: Failure): void;
-  /** Called with the number of runs, and a sentence about their faults, which may be empty. */
-  passed?(runs: number, tried: string): void;
+  /** Called with the number of runs, a sentence about their faults, and the broken advisory promise, if any. */
+  passed?(runs: number, tried: string, broken: string): void;
   /** What the answer printed during the tests, or outside its steps in the first seed that failed. */
   printed(text: string): void;
 }
@@ -150,12 +150,12 @@ export async function replaySeed(task: Task, core: Core, seed: number, host: Run
   return { ...(failureOfSeeds(output) ?? kept), seed, ...recorded(task, output) };
 }
 
-/** Answers that were correct before this promise was checked must still pass. */
-async function warnOfAdvisory({ step }: Task, core: Core, host: Host): Promise<void> {
+/** Answers that were correct before this promise was checked must still pass. Returns whether it warned. */
+async function warnOfAdvisory({ step }: Task, core: Core, host: Host): Promise<boolean> {
   const execute = (...args: string[]) => host.execute({ core, args: [...args, "--advisory"] });
   const last = Math.ceil(step.seeds / SAMPLE) - 1;
   const failure = failureOfSeeds(await execute("sim", "--seeds", `0..${last}`, "--first", "--json"));
-  if (!failure) return;
+  if (!failure) return false;
   let details = failure.what ?? failure.details;
   if (failure.seed !== undefined) {
     const replayed = await execute("replay", "--seed", String(failure.seed), "--explain", "--events");
@@ -165,6 +165,7 @@ async function warnOfAdvisory({ step }: Task, core: Core, host: Host): Promise<v
     title: `Warning: your answer passes, but it breaks ${step.advisory}`,
     details: `Earlier versions of this exercise had the same bug, so it does not fail the check.\n\n${details}`,
   });
+  return true;
 }
 
 type Sweep = { seeds: number[]; tried: string };
@@ -215,9 +216,10 @@ export async function check(task: Task, core: Core, host: Host): Promise<boolean
   });
   const failure = output && failureOfSeeds(output);
   if (!output || !failure) {
-    if (failures.length === 0 && step.advisory) await warnOfAdvisory(task, core, host);
-    if (failures.length === 0) host.passed?.(new Set([...step.failing_seeds, ...seeds]).size, sweep.tried);
-    return failures.length === 0;
+    if (failures.length > 0) return false;
+    const broken = step.advisory && (await warnOfAdvisory(task, core, host)) ? step.advisory : "";
+    host.passed?.(new Set([...step.failing_seeds, ...seeds]).size, sweep.tried, broken);
+    return true;
   }
 
   if (failures.length === 0) host.printed(output.printed);

@@ -1,5 +1,5 @@
 // One exercise: its language and step, the workspace, the hints, and the buttons that run the answer.
-import { type Core, NotBuilt } from "../engine/index.ts";
+import { type Core, NotBuilt, Stalled } from "../engine/index.ts";
 import type { Playground } from "../playground/index.ts";
 import { coreOf, executorOf, hasCompiler, prepare, prepareFor } from "./answer.ts";
 import { check, explainSeed, type Failure, replaySeed, type Runner } from "./check.ts";
@@ -267,7 +267,7 @@ export class Editor {
     } catch (error) {
       if (this.#running !== running) return;
       if (running.signal.aborted) return this.#report.setStatus("idle", "Canceled.");
-      if (error instanceof NotBuilt) return this.#report.setStatus("idle", error.message);
+      if (error instanceof NotBuilt || error instanceof Stalled) return this.#report.setStatus("idle", error.message);
       this.#report.setStatus("failed", "Not passed yet.");
       const details = error instanceof Error ? error.message : String(error);
       this.#showFailures([{ title: "Your code could not be run to the end", details }]);
@@ -350,8 +350,9 @@ export class Editor {
         prepare: (worker) => prepare(core, worker),
         printed: (text) => this.#report.showPrinted(text),
         warned: (warning) => this.#report.showWarning(warning, this.#workspace),
-        passed: (runs, tried) => {
-          evidence = `${runs.toLocaleString("en")} simulated runs. ${tried}`.trimEnd();
+        passed: (runs, tried, broken) => {
+          const warning = broken && `, with a warning: your answer breaks ${broken}`;
+          evidence = `${runs.toLocaleString("en")} simulated runs${warning}. ${tried}`.trimEnd();
         },
         failed: (failures) => {
           typeErrors ??= this.#showTypeErrors(signal);

@@ -8,6 +8,7 @@ import { type RunRequest, replay } from "./replay.ts";
 export { NotBuilt } from "./assets.ts";
 export type { Core } from "./command.ts";
 export { type Data, type Event, type Finding, type Message, parseRun, type Run } from "./events.ts";
+export { Stalled } from "./remote.ts";
 export { MAX_PLAN_LENGTH, type RunRequest, replayCommand } from "./replay.ts";
 
 // A reader's code has its own Workers, so that a long check does not block the playgrounds.

@@ -12,6 +12,7 @@ import gc
 import io
 import re
 import sys
+import time
 import traceback
 from collections.abc import Callable, Generator
 from types import CodeType, ModuleType
@@ -22,6 +23,16 @@ NEXT_LINE = {"sys.stdin": "(yield)", "sys.stdin.buffer": "(yield).encode()"}
 is_support = functools.cache(re.compile(r"(_support|^calls|^lab)\.py$").search)
 gc.set_threshold(50_000)  # a step makes many short-lived objects, and hardly any cycles
 sys.excepthook = lambda *_: None  # describe_last_error() reports it, and it is not the reader's output
+
+
+def sleep(seconds: float) -> None:
+    """Waits in a loop, which the watchdog can interrupt with the reader's line. Pyodide's own sleep blocks it."""
+    end = time.monotonic() + seconds
+    while time.monotonic() < end:
+        pass
+
+
+vars(time)["sleep"] = sleep
 
 
 class InputLoopToGenerator(ast.NodeTransformer):

@@ -9,6 +9,7 @@ export interface CallOptions {
   timeoutSeconds?: number;
 }
 
+/** Silence is no verdict on the code, because the device may not have run the Worker. */
 export class Stalled extends Error {}
 
 const HEARTBEAT_MS = 250;
@@ -47,7 +48,8 @@ export class Remote<Request, Result> {
     let silentSeconds: number | undefined;
     const watchdog = setInterval(() => {
       if (silentSeconds === undefined || ++silentSeconds <= timeoutSeconds) return;
-      terminate(new Stalled(`Stopped after ${timeoutSeconds} seconds without progress. Is there an endless loop?`));
+      const reason = "Either this device is very busy, or the code is stuck. Try again.";
+      terminate(new Stalled(`Stopped after ${timeoutSeconds} seconds without progress. ${reason}`));
     }, 1000);
     const abort = () => terminate(signal?.reason);
     signal?.addEventListener("abort", abort);

@@ -89,6 +89,7 @@ export function runWasi(module: WebAssembly.Module, command: Command, spawn?: Sp
       prints.text = (prints.text + text).slice(-MAX_STDERR);
       return;
     }
+    if (text.startsWith("shrinking: ")) alive();
     output.stderr += text;
     if (output.stderr.length < 2 * MAX_STDERR) return;
     output.stderr = `${output.stderr.slice(0, MAX_STDERR / 2)}\n[...]\n${output.stderr.slice(-MAX_STDERR / 2)}`;

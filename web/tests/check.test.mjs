@@ -1,9 +1,11 @@
 // A check that spreads its seeds over several Workers gives the verdict that one Worker would.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { setTimeout } from 'node:timers/promises';
+import { setImmediate, setTimeout } from 'node:timers/promises';
 
+import { executorOf } from '../editor/answer.ts';
 import { check } from '../editor/check.ts';
+import { Stalled } from '../engine/remote.ts';
 
 const SEEDS = 2000;
 const TASK = { exercise: {}, step: { seeds: SEEDS, settings: [], plans: [], failing_seeds: [] } };
@@ -53,9 +55,35 @@ test('an answer that breaks only the advisory promise passes, with an explained 
   };
   const warnings = [];
   const host = { execute, workers: 1, failed: assert.fail, warned: (one) => warnings.push(one), progress() {} };
+  let broken;
+  host.passed = (_runs, _tried, promise) => {
+    broken = promise;
+  };
   assert.equal(await check(task, {}, host), true);
+  assert.equal(broken, 'in-order');
   assert.match(warnings[0].title, /breaks in-order$/);
   assert.match(warnings[0].details, /B overtook A$/);
+});
+
+test('a command that stalls is run once more with a longer timeout, and then given up', async (context) => {
+  context.mock.timers.enable({ apis: ['setInterval'] });
+  let silences;
+  globalThis.Worker = class {
+    async postMessage() {
+      await setImmediate();
+      this.onmessage({ data: { alive: true } });
+      context.mock.timers.tick(1000 * silences.shift());
+      this.onmessage({ data: { result: 'done' } });
+    }
+    terminate() {}
+  };
+  context.after(() => delete globalThis.Worker);
+  const execute = executorOf(TASK, {}, () => {}, new AbortController().signal);
+  const command = { core: { flags: [], script: {} }, args: ['sim'] };
+  silences = [11, 20];
+  assert.deepEqual([await execute(command), silences], ['done', []]);
+  silences = [11, 31];
+  await assert.rejects(execute(command), Stalled);
 });
 
 test('a checkpoint is announced once its own tests pass', async () => {

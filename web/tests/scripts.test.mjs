@@ -4,6 +4,7 @@ import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 
 import { spawnerOf } from '../engine/node.ts';
+import { Watchdog } from '../engine/watchdog.ts';
 
 const PROGRAMS = {
   python: {
@@ -64,6 +65,26 @@ for (const [language, { main, files, log, loop }] of Object.entries(PROGRAMS)) {
     assert.equal(await ask(files(log)), 'x\n');
   });
 }
+
+test('python: a long sleep is stopped at its line', async () => {
+  const { main, files } = PROGRAMS.python;
+  const spawn = await spawnerOf({ language: 'python', main, files: files('import time; time.sleep(100)') });
+  assert.throws(() => spawn(() => {}).ask('x'), /too long.*\n {2}main\.py:4: /);
+});
+
+test('a stall of the machine during a long step is not taken for an endless loop', (context) => {
+  let [turn, msPerTurn] = [0, 0.001];
+  context.mock.method(performance, 'now', () => turn * msPerTurn + (turn > 50_000 ? 35_000 : 0));
+  const watchdog = new Watchdog();
+  const isStopped = () => {
+    watchdog.reset();
+    for (turn = 0; turn < 100_000; turn++) if (watchdog.isOverdue()) return true;
+    return false;
+  };
+  assert.equal(isStopped(), false);
+  msPerTurn = 0.05;
+  assert.equal(isStopped(), true);
+});
 
 test('python: the order of a set is the same in every Worker', async () => {
   const { main, files } = PROGRAMS.python;

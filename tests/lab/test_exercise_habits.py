@@ -104,6 +104,25 @@ class Habits(unittest.TestCase):
                 self.assertRegex(report, rf"(endless loop|did not respond).*\n  at {self.line_of(file, 'spin')}")
                 self.assertLess(len(report.splitlines()), 40)
 
+    def test_an_answer_that_sleeps_ends_with_its_line(self):
+        for language, sleep, imports in [
+            ("python", "        time.sleep(3600)\n", ("from queue_", "import time\nfrom queue_")),
+            ("c++", "  std::this_thread::sleep_for(std::chrono::hours(1));\n",
+             ("#include", "#include <thread>\n#include")),
+        ]:
+            with self.subTest(language):
+                file = self.answer("worker-dies", language, (LEASE[language], sleep + LEASE[language]), imports)
+                self.assertRegex(self.check("worker-dies", 1),
+                                 rf"(did not respond|sleeps for 3600 s).*\n  at {self.line_of(file, 'sleep')}")
+
+    def test_a_file_hides_a_standard_module_only_if_the_answer_uses_it(self):
+        imports = "import random, sched as mine\nassert random.Random(1) and mine.HALF\n"
+        file = self.answer("worker-dies", "python", ("from queue_", f"{imports}from queue_"))
+        (file.parent / "sched.py").write_text("HALF = 2\n")
+        for stray in ("random.py", "json.py", "dataclasses.py"):
+            (file.parent / stray).write_text("raise SystemExit('homework for another course')\n", "utf-16")
+        self.check("worker-dies", 0)
+
     def test_nondeterminism_is_detected_and_its_line_is_named(self):
         for language, edits, suspect in [
             ("python", [("self.random(", "randint("), ("from queue_", "from random import randint\nfrom queue_")],

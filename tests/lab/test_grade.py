@@ -67,17 +67,20 @@ class Grade(unittest.TestCase):
             "misplaced": ("missing", "found retry/ballots.py", {"retry/ballots.py": RIGHT}),
             "nested": ("passed", "", {"hw/Two_Answers/ballots.py": with_helper,
                                       "hw/Two_Answers/util/half.py": "def half(n): return n // 2\n"}),
-            "own driver": ("failed", "^seed", {"ballots.py": WRONG, "driver.py": "raise SystemExit", "calls.py": "("}),
+            "own driver": ("failed", "^seed.*; replaced .*: calls.py, driver.py$",
+                           {"ballots.py": WRONG, "driver.py": "raise SystemExit", "calls.py": "("}),
             "renamed": ("ambiguous", "is in final.py, rename", {"ballots.py": STARTER, "final.py": RIGHT}),
             "reset": ("passed", "", {f"my/{NAME}/ballots.py": RIGHT, f"my/{NAME}.1/ballots.py": WRONG}),
             "split": ("passed", "", {"include/ballots.hpp": header["ballots.hpp"], "include/empty.hpp": "// mine\n",
+                                     "include/stdint.h": "#error stray\n",
                                      "src/ballots.cpp": '#include "../include/empty.hpp"\n' + source}),
             "starter": ("failed", "unchanged", PYTHON.starter() | {"retry/helper.py": "x", "plot.js": "x"}),
+            "stray": ("passed", "", PYTHON.solved() | {"random.py": "print(input())", "json.py": "1 / 0"}),
             "syntax": ("failed", "^ballots.py:2: SyntaxError", {"ballots.py": "\ndef f()\n"}),
             "two": ("ambiguous", r"ballots \(1\).py, ballots.py", {"ballots.py": WRONG, "ballots (1).py": RIGHT}),
-            "typescript": ("passed", "", {"ballots.ts": TYPESCRIPT.solved()["ballots.ts"], "driver.ts": "(",
-                                          **PYTHON.starter()}),
-            "typo; [a]": ("build-error", r"^ballots.cpp:2:\d+: error: .oops", header | {
+            "typescript": ("passed", "^replaced .*: driver.ts$",
+                           {"ballots.ts": TYPESCRIPT.solved()["ballots.ts"], "driver.ts": "(", **PYTHON.starter()}),
+            "typo; [a]": ("build-error", r"^ballots.cpp:2:\d+: error: .oops.*: core/bytes.hpp$", header | {
                 "ballots.cpp": '#include "core/bytes.hpp"\noops x;\n', "core/bytes.hpp": "#error my copy\n"}),
             "utf-16": ("unreadable", "UTF-16", {"ballots.py": RIGHT.encode("utf-16")}),
         }
@@ -97,6 +100,26 @@ class Grade(unittest.TestCase):
         self.assertIn("unit tests passed", (self.out / f"reports/own driver/{NAME}.txt").read_text())
         with open(self.out / "grades.csv", encoding="utf-8-sig", newline="") as file:
             self.assertEqual([row["student"] for row in csv.DictReader(file)], ["'=1+1", *list(cases)[1:]])
+
+    def test_a_flat_export_from_canvas_has_one_row_for_each_student_and_exercise(self):
+        reconnect = commands.in_language("reconnect", "python")
+        out_of_order = reconnect.files_of(next(one for one in reconnect.wrong if one.breaks == "in-order"))["client.py"]
+        self.hand_in("", {
+            "doeann_LATE_1001_7890001_ballots-1.py": RIGHT.replace("nodes // 2", "half(nodes)") + "from Half import *",
+            "doeann_LATE_1001_7890002_Half-1.py": "def half(n): return n // 2\n",
+            "doeann_LATE_1001_7890003_client.py": out_of_order,
+            "leekim_1002_7890004_ballots.py": RIGHT,
+            "leekim_1003_7890005_ballots.py": WRONG,
+            "o_neil_1004_7890006_work.zip": "PK",
+            "o_neil_1004_7890006_work/ballots.py": RIGHT,
+            "o_neil_1004_text.html": "<p>Sorry</p>",
+        })
+        rows = self.grade(NAME, "reconnect", "--seeds", "3")
+        self.assertEqual([(row["student"], row["result"]) for row in rows], [
+            ("doeann", "passed"), ("doeann", "passed"), ("leekim_1002", "passed"), ("leekim_1002", "missing"),
+            ("leekim_1003", "failed"), ("leekim_1003", "missing"), ("o_neil", "passed"), ("o_neil", "archive")])
+        self.assertEqual(rows[0]["source"], "doeann_LATE_1001_7890001_ballots-1.py")
+        self.assertRegex(self.output, r"doeann +reconnect +passed +warning: it breaks in-order\n")
 
     def test_a_deadline_is_no_verdict_and_a_second_run_keeps_the_first(self):
         self.hand_in("ann", {"ballots.py": "import time\ntime.sleep(600)\n"})

@@ -43,7 +43,7 @@ class ReleasedAnswers(unittest.TestCase):
             for name in names:
                 with self.subTest(name, language=language):
                     output = self.check(language, name)
-                    self.assertTrue(output.endswith("\nPASSED\n"), output)
+                    self.assertRegex(output, r"\nPASSED(, with a warning: .*)?\n$")
                     self.assertEqual("your own tests passed" in output, language == "c++")
 
     def test_a_test_that_the_reader_added_counts(self):

@@ -54,10 +54,19 @@ class Answer:
         return [f"{self.program}_own"] if self.own_tests else []
 
     @property
+    def named_files(self) -> list[Path]:
+        return [self.folder / name for name in dict.fromkeys((*self.exercise.files, self.exercise.main))]
+
+    @property
+    def stray_modules(self) -> list[Path]:
+        return sources.stray_modules(self.named_files) if self.exercise.language == "python" else []
+
+    @property
     def files(self) -> list[Path]:
         """Those of the exercise that are in use, and the reader's own helper files."""
-        named = [self.folder / name for name in (*self.exercise.files, self.exercise.main)]
-        return (sources.with_includes if self.is_compiled else sources.with_imports)(dict.fromkeys(named))
+        found = (sources.with_includes if self.is_compiled else sources.with_imports)(self.named_files)
+        stray = self.stray_modules
+        return [file for file in found if file not in stray]
 
     @property
     def suspects(self) -> list[str]:
@@ -74,7 +83,7 @@ class Answer:
             return shlex.join(["exec", str(self.executable(self.program)), "core"])
         uses_support = any(file.name in self.exercise.support for file in self.files)
         is_core = bool(self.exercise.node) or self.exercise.is_workload
-        return interpreters.command(self.folder / self.exercise.main, uses_support, is_core)
+        return interpreters.command(self.folder / self.exercise.main, uses_support, is_core, self.stray_modules)
 
     def command(self) -> list[str]:
         core = [] if self.is_compiled else ["--core", self.core]

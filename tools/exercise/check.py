@@ -8,7 +8,9 @@ import re
 import shlex
 import sys
 import textwrap
+from collections.abc import Sequence
 from dataclasses import dataclass, replace
+from pathlib import Path
 
 import build
 import commands
@@ -18,11 +20,16 @@ import progress
 import sources
 from answers import Answer
 from exercises import Exercise
+from stages import ROOT
 
 SAMPLE = 20  # a failing check stops early, but runs 1/SAMPLE of the seeds to report on every promise
 DEATHS = ("abort", "crash", "hang")  # how the simulator reports a run that killed its process
 LISTED_TESTS = 8
+LISTED_IN_ONE_LINE = 5
 NOT_KEPT = 1
+NO_VERDICT = 4
+RESULTS = {0: "passed", NOT_KEPT: "failed", mine.DOES_NOT_BUILD: "build-error", NO_VERDICT: "not-checked"}
+MAX_CAUSE_LENGTH = 300
 NOT_RECORDED = "A pass with --seeds is not recorded, and does not advance the step."
 LINES_BEFORE, LINES_AFTER = 36, 2  # of an investigation's failing run, around its symptom
 
@@ -33,17 +40,54 @@ class Results:
 
     tests: build.Tests | None = None
     verdict: build.Verdict | None = None
+    obstacle: str = ""  # why the answer could not be run
+    place: str = ""  # the FILE:LINE at which it crashed or got stuck
+    warning: str = ""  # the advisory promise that it breaks
+
+    def cause(self, folder: Path) -> str:
+        """One line that says why the answer in `folder` did not pass. Empty if it passed."""
+        place = f"{self.place}: " if self.place else ""
+        if self.obstacle:
+            cause = self.obstacle.strip()
+        elif error := self.error():
+            cause = place + error
+        elif self.verdict and self.verdict.first:
+            cause = place + "seed {seed}, {checker}: {what}".format_map(first_run(self.verdict))
+        elif self.tests and self.tests.failed:
+            cause = f"unit tests: {listed(self.tests.failed)}"
+        else:
+            return ""
+        for prefix in (f"{folder}/", f"{folder}/".removeprefix(f"{ROOT}/"), f"{commands.shown(folder)}/"):
+            cause = cause.replace(prefix, "")
+        return cause.partition("\n")[0][:MAX_CAUSE_LENGTH]
+
+    def error(self) -> str:
+        """Why the tests or the simulator ended early."""
+        return next((one.crashed for one in (self.tests, self.verdict) if one and one.crashed), "")
+
+    def tell_places(self, stack: str, answer: Answer) -> None:
+        """Prints the reader's lines in `stack`, and remembers the innermost."""
+        if frames := crashes.frames_in(stack, answer.folder, answer.exercise.support):
+            self.place = frames[0].place
+            print(*crashes.places(stack, answer.folder, answer.exercise.support), sep="\n")
 
 
 def check(exercise: Exercise, seeds: range | None = None, results: Results | None = None,
           extra_seeds: range | None = None) -> int:
     """`seeds` replaces the exercise's own, and `extra_seeds` run after them."""
-    status = try_answer(exercise, seeds, extra_seeds, results or Results())
+    results = results or Results()
+    try:
+        status = try_answer(exercise, seeds, extra_seeds, results)
+    except crashes.Stalled as stall:
+        results.obstacle = str(stall)
+        print(f"\nThe check gave up: {stall}.\nYour progress is unchanged. Run the check again.\n\nNO VERDICT")
+        return NO_VERDICT
     if seeds is None or status != 0:  # fewer seeds can fail an answer, but not pass it
         commands.remember_check(exercise, status == 0)
     else:
         print(f"\n{NOT_RECORDED}")
-    print("\nPASSED" if status == 0 else "\nFAILED")
+    warning = f", with a warning: it breaks {results.warning}" if results.warning else ""
+    print(f"\nPASSED{warning}" if status == 0 else "\nFAILED")
     return status
 
 
@@ -58,12 +102,14 @@ def check_as_json(exercise: Exercise, seeds: range | None, extra_seeds: range | 
         "exercise": exercise.name,
         "language": exercise.language,
         "step": exercise.step or None,
-        "result": {0: "passed", mine.DOES_NOT_BUILD: "build-error"}.get(status, "failed"),
+        "result": RESULTS[status],
+        "cause": results.cause(commands.MINE / exercise.name) or None,
+        "warning": results.warning or None,
         "tests": tests and {"passed": tests.passed, "failed": tests.failed},
         "seeds": verdict.seeds if verdict and not verdict.crashed else 0,
         "promises": verdict and {"kept": verdict.kept(), "broken": verdict.broken()},
         "failure": failure and {"seed": int(failure["seed"]), "check": failure["checker"], "what": failure["what"]},
-        "error": (tests and tests.crashed) or (verdict and verdict.crashed) or None,
+        "error": results.error() or None,
         "report": report.getvalue(),
     }))
     return status
@@ -72,17 +118,19 @@ def check_as_json(exercise: Exercise, seeds: range | None, extra_seeds: range | 
 def try_answer(exercise: Exercise, seeds: range | None, extra_seeds: range | None, results: Results) -> int:
     commands.restore_given(exercise, commands.MINE / exercise.name)
     if missing := mine.missing_in(commands.MINE, exercise.name, exercise):
+        results.obstacle = missing
         print(f"lab: {missing}")
         return NOT_KEPT
     answer = Answer(exercise, commands.MINE / exercise.name)
     commands.add_editor_files(exercise, answer.folder)
     print("checking ..." if build.is_prebuilt() else "building ...", flush=True)
     if error := unreadable(answer) or build.build([answer], answer.own_test_programs).error:
+        results.obstacle = re.sub(r"^.*required from.*\n", "", error)  # the compiler's error follows that line
         print(f"It does not build:\n\n{error}")
         return mine.DOES_NOT_BUILD
-    tests = results.tests = try_tests(answer.tests(), answer, "unit tests") if exercise.test else build.Tests()
+    tests = results.tests = try_tests(answer.tests(), answer, "unit tests", results) if exercise.test else build.Tests()
     for own in answer.own_test_programs if tests.good else []:
-        tests = results.tests = try_tests([str(answer.executable(own)), "test"], answer, "your own tests")
+        tests = results.tests = try_tests([str(answer.executable(own)), "test"], answer, "your own tests", results)
     if exercise.checkpoint and tests.failed and not tests.crashed and not tests.before_checkpoint:
         print("\n" + commands.filled(f"Checkpoint reached. {exercise.checkpoint}"))
     if tests.crashed or (exercise.step and not tests.good):  # they already explain the mistake, and much sooner
@@ -94,21 +142,23 @@ def try_answer(exercise: Exercise, seeds: range | None, extra_seeds: range | Non
             verdict = replace(extra, seeds=verdict.seeds + extra.seeds)
     results.verdict = verdict
     if verdict.crashed:
-        tell_crash(verdict, answer)
+        tell_crash(verdict, answer, results)
         return NOT_KEPT
     if not tests.good and not verdict.broken():
         print(f"The simulator found nothing more in {runs(verdict.seeds)}. Fix the unit tests first.")
         return NOT_KEPT
     tell_promises(verdict)
     if verdict.broken():
-        is_hidden = exercise.is_investigation and first_run(verdict)["checker"] not in DEATHS
-        (show_first if is_hidden else explain_first)(verdict, answer)
+        if exercise.is_investigation and first_run(verdict)["checker"] not in DEATHS:
+            show_first(verdict, answer)
+        else:
+            explain_first(verdict, answer, results)
         return NOT_KEPT
     if seeds is None and (tried := faults_of(answer).tried):
         print(commands.filled(tried))
     print(f"\n{commands.filled(exercise.done)}")
     if exercise.solution.advisory:
-        warn_of_advisory(answer)
+        warn_of_advisory(answer, results)
     return 0
 
 
@@ -116,13 +166,14 @@ def faults_of(answer: Answer) -> build.Faults:
     return build.faults_of(answer.simulator()) if answer.exercise.is_workload else build.Faults()
 
 
-def warn_of_advisory(answer: Answer) -> None:
+def warn_of_advisory(answer: Answer, results: Results) -> None:
     """Answers that were correct before this promise was checked must still pass."""
     exercise, simulator = answer.exercise, answer.advisory_simulator()
     verdict = build.simulate(simulator, 1, 0, max(1, exercise.seeds // SAMPLE) - 1, "--first",
                              "--seed-seconds", str(build.HANG_SECONDS))
     if not verdict.first and not verdict.crashed:
         return
+    results.warning = exercise.solution.advisory
     print(f"\nwarning: your answer passes, but it breaks {exercise.solution.advisory}.\n"
           "Earlier versions of this exercise had the same bug, so it does not fail the check.\n")
     if verdict.crashed:
@@ -139,28 +190,26 @@ def unreadable(answer: Answer) -> str:
                      for file, problem in problems if problem)
 
 
-def try_tests(command: list[str], answer: Answer, title: str) -> build.Tests:
+def try_tests(command: list[str], answer: Answer, title: str, results: Results) -> build.Tests:
     tests = build.run_tests(command)
     stack = ""
     if tests.crashed or "C++ exception" in tests.first:
         stack = crashes.native_stack([*command, "--gtest_catch_exceptions=0"]) if answer.is_compiled else tests.errors
     last_prints = [f"    {line}" for line in crashes.last_prints(stack)]
     print(report_of(replace(tests, story="\n".join(filter(None, [tests.story, *last_prints]))), title))
-    for place in crashes.places(stack, answer.folder, answer.exercise.support):
-        print(place)
+    results.tell_places(stack, answer)
     sys.stdout.flush()
     return tests
 
 
-def tell_crash(verdict: build.Verdict, answer: Answer) -> None:
+def tell_crash(verdict: build.Verdict, answer: Answer, results: Results) -> None:
     seed = re.match(r"seed (\d+): ", verdict.errors)
     if prints := crashes.last_prints(verdict.errors):
         print("", *prints, sep="\n")
     print(f"\nYour code failed in seed {seed[1]}" if seed else "The simulator ended early", verdict.crashed, sep=": ")
     if "not deterministic" in verdict.crashed:  # that names its own lines, and cannot be replayed
         return
-    for place in crashes.places(verdict.errors, answer.folder, answer.exercise.support):
-        print(place)
+    results.tell_places(verdict.errors, answer)
     if seed:
         print(f"\nTo see every message and print before that:\n  {replay_line(answer, int(seed[1]))}")
 
@@ -214,6 +263,11 @@ def quoted(text: str) -> list[str]:
     lines = [part for line in text.splitlines()
              for part in ([line] if line[:1] in ("", " ") else textwrap.wrap(line, 94, subsequent_indent="  "))]
     return [f"    | {line}".rstrip() for line in lines]
+
+
+def listed(items: Sequence[object]) -> str:
+    more = f" and {len(items) - LISTED_IN_ONE_LINE} more" if len(items) > LISTED_IN_ONE_LINE else ""
+    return ", ".join(map(str, items[:LISTED_IN_ONE_LINE])) + more
 
 
 def runs(count: int) -> str:
@@ -272,7 +326,7 @@ def show_first(verdict: build.Verdict, answer: Answer) -> None:
     print(f"To have it shrunk and explained, which gives the cause away:\n  {replay} --explain")
 
 
-def explain_first(verdict: build.Verdict, answer: Answer) -> None:
+def explain_first(verdict: build.Verdict, answer: Answer, results: Results) -> None:
     exercise, run = answer.exercise, first_run(verdict)
     replay = build.replay_command(answer.simulator(), len(exercise.solution.keeps), run["seed"])
     with progress.showing(f"shrinking seed {run['seed']}") as shown:
@@ -283,8 +337,9 @@ def explain_first(verdict: build.Verdict, answer: Answer) -> None:
     print("\n" + (explanation or f"broken: {run['checker']}: {run['what']}"))
     if run["checker"] in DEATHS:
         stack = crashes.native_stack(replay)
-        for line in (*crashes.last_prints(stack), *crashes.places(stack, answer.folder, exercise.support)):
+        for line in crashes.last_prints(stack):
             print(line)
+        results.tell_places(stack, answer)
     elif "\nread: " not in explanation:
         print(f'read: src/{exercise.page}, "{exercise.title_of_page}"')
     if not exercise.node:  # a core is checked for this

@@ -94,7 +94,7 @@ def read_flags(words: list[str], names: list[str], stage_names: list[str]) -> ar
     what.add_parser("list", help="list the exercises and how long they take")
     one = add("start", "copy the starter code to my/NAME")
     add_language(one, stages.CPP, stages.CPP)
-    one = add("check", "build and check your answer; exits with 0 (passed), 1 (failed) or 3 (build error)")
+    one = add("check", "check your answer; exits with 0 (passed), 1 (failed), 3 (build error) or 4 (no verdict)")
     add_language(one, None, "that of your files")
     one.add_argument("--watch", action="store_true", help="check again whenever you save")
     one.add_argument("--json", action="store_true", help="print the result as one line of JSON")

@@ -5,11 +5,12 @@ import re
 import subprocess
 from collections.abc import Collection
 from pathlib import Path
+from typing import NamedTuple
 from urllib.parse import unquote
 
 import commands
 import sources
-from stages import ROOT
+from stages import ROOT, Broken
 
 SHOWN_FRAMES = 3
 SHOWN_PRINTS = 12
@@ -22,6 +23,15 @@ ADVICE = {
     "does not provide an export named": "If that name is a type, import it as one: import { type Name } from ...",
     "ModuleNotFoundError": "To use an installed package, activate its virtual environment before you run ./lab.",
 }
+
+
+class Frame(NamedTuple):
+    place: str  # FILE:LINE
+    source: str
+
+
+class Stalled(Broken):
+    """The machine did not run the answer, so its silence is no verdict."""
 
 
 def native_stack(command: list[str]) -> str:
@@ -37,20 +47,24 @@ def native_stack(command: list[str]) -> str:
     return f"{last_step}\nstack trace:\n{frames}"
 
 
-def places(stack: str, folder: Path, support: Collection[str] = ()) -> list[str]:
-    """The innermost frames that are in `folder`, with their source lines. `stack` comes from native_stack(), Python
-    or Node. Frames in the `support` files count only if there are no others."""
+def frames_in(stack: str, folder: Path, support: Collection[str] = ()) -> list[Frame]:
+    """The innermost frames that are in `folder`. `stack` comes from native_stack(), Python or Node. Frames in the
+    `support` files count only if there are no others."""
     stack = re.split(STACK, stack)[-1]
     file = rf"/{re.escape(folder.name)}/([\w./-]+)"
-    frames = re.findall(rf'{file}", line (\d+)', stack)[::-1] or re.findall(rf"{file}:(\d+)", unquote(stack))
-    lines: list[str] = []
-    for name, number in dict.fromkeys([frame for frame in frames if frame[0] not in support] or frames):
+    named = re.findall(rf'{file}", line (\d+)', stack)[::-1] or re.findall(rf"{file}:(\d+)", unquote(stack))
+    frames = []
+    for name, number in dict.fromkeys([frame for frame in named if frame[0] not in support] or named):
         source = sources.text_of(folder / name).split("\n") if (folder / name).is_file() else []
         if 1 <= int(number) <= len(source):
-            where = "called from" if lines else "at"
-            lines.append(f"  {where} {commands.shown_answer(folder)}/{name}:{number}: "
-                         f"{source[int(number) - 1].strip()[:100]}")
-    return lines[:SHOWN_FRAMES]
+            frames.append(Frame(f"{name}:{number}", source[int(number) - 1].strip()[:100]))
+    return frames[:SHOWN_FRAMES]
+
+
+def places(stack: str, folder: Path, support: Collection[str] = ()) -> list[str]:
+    """Those frames as lines of a report."""
+    return [f"  {'called from' if depth else 'at'} {commands.shown_answer(folder)}/{frame.place}: {frame.source}"
+            for depth, frame in enumerate(frames_in(stack, folder, support))]
 
 
 def last_prints(errors: str) -> list[str]:
@@ -63,10 +77,12 @@ def last_prints(errors: str) -> list[str]:
 
 
 def cause(errors: str) -> str:
-    """Why a program ended early, from its standard error."""
+    """Why a program ended early, from its standard error. Raises Stalled."""
     host = re.search(HOST_ERROR, errors)
     if not host:
         return (errors.strip().splitlines() or ["it printed no error"])[-1]
+    if host[1].startswith("could not run for "):  # see lib/child/process.cpp
+        raise Stalled(f"the answer {host[1].splitlines()[0]}")
     _, *stacks = re.split(STACK, errors[: host.start()])
     thrown = exception_in(stacks[-1]) if stacks else ""
     if thrown and host[1].startswith("exited with status"):

@@ -25,13 +25,13 @@ import progress
 import sources
 import submissions
 from answers import Answer
+from check import listed
 from exercises import Exercise, read_exercises
-from stages import Broken, Table
+from stages import Broken
 from submissions import Submission, Version
 
 MAX_SECONDS = 86_400
 MEMORY_BYTES = 4 << 30  # for each process of a check, so that a loop that allocates leaves the machine usable
-LISTED_FILES = 5
 
 
 @dataclass(frozen=True)
@@ -132,19 +132,17 @@ def rows_of(student: str, paths: list[Path], assigned: dict[str, list[Exercise]]
                 row, report = checked(row, versions[0], place / name, options)
             except OSError as error:
                 row, report = replace(row, result="not-checked", cause=str(error)), ""
-            notes = ["the starter code is unchanged" * versions[0].is_starter, row.cause,
+            replaced = listed(versions[0].replaced)
+            replaced = replaced and f"replaced with the course's own version: {replaced}"
+            notes = ["the starter code is unchanged" * versions[0].is_starter, row.cause, replaced,
                      archives and f"not opened: {archives}"]
+            report = f"note: {replaced}\n{report}" if replaced and report else report
             yield replace(row, cause="; ".join(filter(None, notes))), report
-
-
-def listed(paths: Sequence[object]) -> str:
-    more = f" and {len(paths) - LISTED_FILES} more" if len(paths) > LISTED_FILES else ""
-    return ", ".join(map(str, paths[:LISTED_FILES])) + more
 
 
 def absent(row: Row, submission: Submission, languages: list[Exercise]) -> Row:
     export_name = rf"(course-work.*|{re.escape(row.student)})\.json"
-    if damaged := [path for path in submission.others if re.fullmatch(export_name, path.name)]:
+    if damaged := [path for path in submission.others if re.fullmatch(export_name, submissions.uploaded(path).name)]:
         return replace(row, result="unreadable", cause=f'{listed(damaged)} is damaged, or not from "Export my work"')
     found = [f"{path} (empty)" if not text.strip() else path for path, text in submission.files.items()
              if path.parent.parent not in submission.exports]
@@ -201,8 +199,7 @@ def checked(row: Row, version: Version, folder: Path, options: Options) -> tuple
     except ValueError:
         last = errors.strip().rpartition("\n")[2] or "it was killed"
         return replace(row, result="not-checked", cause=f"the check ended without a verdict: {last}"), errors
-    cause = cause_in(verdict).replace(f"{folder}/", "").replace(f"{commands.shown(folder)}/", "")
-    cause = cause.strip().partition("\n")[0][:300]
+    cause = f"warning: it breaks {verdict['warning']}" if verdict["warning"] else verdict["cause"] or ""
     report = verdict["report"]
     for for_students in (commands.filled(exercise.done), check.NOT_RECORDED):
         report = report.replace(f"\n{for_students}\n", "")
@@ -227,18 +224,6 @@ def run(command: list[str], timeout_s: int) -> tuple[str, str]:
         finally:
             with contextlib.suppress(ProcessLookupError):
                 os.killpg(process.pid, signal.SIGTERM)  # unlike SIGKILL, this lets Ninja stop its compilers
-
-
-def cause_in(verdict: Table) -> str:
-    if verdict["result"] == "build-error":
-        return re.sub(r"(?s).*?It does not build:\s*(.*required from here\n)?", "", verdict["report"], count=1)
-    if verdict["error"]:
-        place = re.search(r"(?m)^  at (.+?:\d+: )", verdict["report"])
-        return f"{place[1] if place else ''}{verdict['error']}"
-    if failure := verdict["failure"]:
-        return f"seed {failure['seed']}, {failure['check']}: {failure['what']}"
-    tests = verdict["tests"]
-    return f"unit tests: {listed(tests['failed'])}" if tests and tests["failed"] else ""
 
 
 def write(folder: Path, files: dict[str, bytes]) -> None:

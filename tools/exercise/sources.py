@@ -3,7 +3,8 @@
 import codecs
 import importlib.util
 import re
-from collections.abc import Iterable, Iterator
+import sys
+from collections.abc import Collection, Iterable, Iterator
 from pathlib import Path
 
 PYTHON_MODULES = "random|secrets|uuid|time|datetime"
@@ -39,6 +40,21 @@ def with_imports(files: Iterable[Path]) -> list[Path]:
             if (module := file.with_stem(imported)).is_file() and module not in found:
                 found.append(module)
     return found
+
+
+def stray_modules(named: Collection[Path]) -> list[Path]:
+    """The files beside the `named` ones that would hide a standard Python module, such as random.py, although the
+    answer uses nothing that they define."""
+    stray = []
+    for module in sorted({one for file in named for one in file.parent.glob("*.py")}.difference(named)):
+        if module.stem in sys.stdlib_module_names and module.is_file():
+            code = "\n".join(text_of(file) for file in with_imports(named) if file != module)
+            prefixes = "|".join([module.stem, *re.findall(rf"\b{module.stem} as (\w+)", code)])
+            used = re.findall(rf"\b(?:{prefixes})\.(\w+)|\bfrom {module.stem} import (\([^)]*|.*)", code)
+            names = set(re.findall(r"\w+|\*", " ".join(map("".join, used))))
+            defined = re.findall(r"(?m)^(?:def |class |(?=\w+ *[:=]))(\w+)", text_of(module))
+            stray += [module] if names.isdisjoint([*defined, "*"]) else []
+    return stray
 
 
 def encoding_problem(file: Path) -> str:

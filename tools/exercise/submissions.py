@@ -5,6 +5,7 @@ import itertools
 import json
 import os
 import re
+from collections import Counter
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path, PurePath
@@ -17,8 +18,11 @@ EXPORT_FORMAT = "distributed-systems-course/1"  # see theme/work.js
 CLUTTER = re.compile(r"\..*|__MACOSX|__pycache__|node_modules|venv|Thumbs\.db|desktop\.ini", re.DOTALL)
 ARCHIVE = re.compile(r"\.(zip|7z|rar|t[gx]z|tar|(tar\.)?(gz|bz2|xz|zst))$", re.IGNORECASE)
 COPY = re.compile(r"( ?\(\d+\)|[ -]\d+|( -)? copy)+(?=\.\w+$)")  # how browsers and file managers name a second file
+# Canvas exports STUDENT[_LATE]_USER_UPLOAD_FILE, or a page for a typed text or a link. USER and UPLOAD are numbers.
+CANVAS = re.compile(r"(?P<student>.+?)(_late)?_(?P<user>\d+)_(\d{5,}_(?P<file>.+)|(text|link)\.html)", re.IGNORECASE)
 SUFFIXES = {CPP: (".cpp", ".hpp", ".h"), "python": (".py",), "typescript": (".ts", ".js", ".mjs")}
 SOURCES = tuple(itertools.chain(*SUFFIXES.values()))
+SYSTEM_HEADERS = Path("/usr/include")
 MAX_FILES = 5_000
 MAX_MB = 50  # of code and exports, for each student
 MAX_VERSIONS = 10
@@ -43,6 +47,7 @@ class Version:
     origins: dict[str, PurePath]  # of the exercise's files, by their proper names
     files: dict[str, bytes]  # with the student's helper files
     is_labeled: bool  # its path names the exercise
+    replaced: list[PurePath]  # the student's edited copies of the course's files, which are not used
 
     @property
     def source(self) -> str:
@@ -82,12 +87,29 @@ def is_skipped(path: Path) -> bool:
 
 def students_in(folder: Path) -> dict[str, list[Path]]:
     """By name. A file belongs to the student that it is named after, so ann.zip and ann/ are one student's."""
+    paths = [path for path in sorted(folder.iterdir(), key=lambda one: one.name.casefold())
+             if not CLUTTER.fullmatch(path.name) and not os.path.exists(path / RESULTS_MARK)]
+    uploads = {stem_of(path): match for path in paths if not path.is_dir() and (match := CANVAS.fullmatch(path.name))}
+    namesakes = Counter(student for student, _ in {match.group("student", "user") for match in uploads.values()})
     students: dict[str, list[Path]] = {}
-    for path in sorted(folder.iterdir(), key=lambda one: one.name.casefold()):
-        if not CLUTTER.fullmatch(path.name) and not os.path.exists(path / RESULTS_MARK):
-            name = ARCHIVE.sub("", path.name) if ARCHIVE.search(path.name) else path.stem
-            students.setdefault(path.name if path.is_dir() else name, []).append(path)
+    for path in paths:
+        name = stem_of(path)
+        if match := uploads.get(name):
+            name = match["student"] + (f"_{match['user']}" if namesakes[match["student"]] > 1 else "")
+        students.setdefault(name, []).append(path)
     return students
+
+
+def stem_of(path: Path) -> str:
+    if path.is_dir():
+        return path.name
+    return ARCHIVE.sub("", path.name) if ARCHIVE.search(path.name) else path.stem
+
+
+def uploaded(path: PurePath) -> PurePath:
+    """Without what Canvas adds to a name: its prefix, and a number such as -1 if the name was uploaded before."""
+    match = CANVAS.fullmatch(path.name)
+    return path.parent / re.sub(r"(?<=.)(-\d+)+(?=\.)", "", match["file"]) if match and match["file"] else path
 
 
 def walk(path: Path) -> Iterator[Path]:
@@ -133,7 +155,7 @@ def answers_in(export: bytes) -> dict[str, bytes] | None:
 
 
 def proper_name(path: PurePath) -> str:
-    return COPY.sub("", path.name.casefold().removesuffix(".txt"))
+    return COPY.sub("", uploaded(path).name.casefold().removesuffix(".txt"))
 
 
 def labels_of(folder: PurePath, names: Sequence[str]) -> list[str]:
@@ -145,15 +167,23 @@ def labels_of(folder: PurePath, names: Sequence[str]) -> list[str]:
     return []
 
 
+def course_file(name: PurePath, exercise: Exercise) -> bytes | None:
+    """The support file or the header that has this name, if the course has one."""
+    if (support := exercise.support.get(str(name.with_name(proper_name(name))))) is not None:
+        return support.encode()
+    folders = [exercise.folder, *ROOT.glob(f"examples/*-{exercise.system}/core"), ROOT / "lib", ROOT / "lib/node",
+               ROOT / "exercises/harness"]
+    is_header = name.suffix == ".hpp" and str(name) not in exercise.files
+    return next(((one / name).read_bytes() for one in folders if is_header and (one / name).is_file()), None)
+
+
 def is_helper(name: PurePath, exercise: Exercise) -> bool:
     """False for a file that would take the place of one of the course's, or add tests to them."""
-    folders = [ROOT / "lib", ROOT / "lib/node", ROOT / "exercises/harness", exercise.folder,
-               *ROOT.glob(f"examples/*-{exercise.system}/core")]
-    if name.suffix == ".hpp" and (any((folder / name).exists() for folder in folders)
-                                  or f'#include "{name}"' in "".join(exercise.solved().values())):
+    is_included = name.suffix == ".hpp" and f'#include "{name}"' in "".join(exercise.solved().values())
+    if is_included or course_file(name, exercise) is not None:
         return False
     return (name.suffix in SUFFIXES[exercise.language] and not name.name.endswith("_test.cpp")
-            and str(name.with_name(proper_name(name))) not in (*exercise.files, *exercise.support))
+            and str(name.with_name(proper_name(name))) not in exercise.files)
 
 
 def candidates(submission: Submission, exercise: Exercise, names: Sequence[str]) -> Iterator[PurePath]:
@@ -164,12 +194,25 @@ def candidates(submission: Submission, exercise: Exercise, names: Sequence[str])
             yield path
 
 
+def beside(submission: Submission, origins: dict[str, PurePath]) -> dict[PurePath, PurePath]:
+    """The files in and below the folders of an answer, by the names under which the answer would import them."""
+    return {uploaded(path.relative_to(origin.parent)): path for origin in origins.values()
+            for path in submission.files if origin.parent in path.parents}
+
+
+def replaced_in(submission: Submission, exercise: Exercise, origins: dict[str, PurePath]) -> list[PurePath]:
+    return [path for name, path in beside(submission, origins).items()
+            if (ours := course_file(name, exercise)) is not None and plain(ours) != plain(submission.files[path])]
+
+
 def files_of(submission: Submission, exercise: Exercise, origins: dict[str, PurePath]) -> dict[str, bytes]:
     """Gathers an answer and its helper files in one folder."""
     folders = list(dict.fromkeys(path.parent for path in origins.values()))
-    paths = {str(path.relative_to(folder)): path for folder in folders for path in submission.files
-             if folder in path.parents and is_helper(path.relative_to(folder), exercise)} | origins
-    files = {name: submission.files[path] for name, path in paths.items()}
+    paths = {str(name): path for name, path in beside(submission, origins).items() if is_helper(name, exercise)}
+    files = {name: submission.files[path] for name, path in (paths | origins).items()}
+    code = b"".join(files.values())
+    files = {name: text for name, text in files.items()  # a stray time.h would hide the system's header
+             if not (SYSTEM_HEADERS / name).is_file() or os.fsencode(f'{name}"') in code}
     if folders[0].parent in submission.exports:  # the page stores only the files that were edited
         return {name: text.encode() for name, text in exercise.start.files.items()} | files
     if len(folders) > 1:  # "../include/queue.hpp" becomes "queue.hpp"
@@ -195,7 +238,8 @@ def versions_of(submission: Submission, exercise: Exercise, names: Sequence[str]
         for chosen in itertools.islice(itertools.product(*edited), MAX_VERSIONS):
             origins = dict(zip(copies, chosen, strict=True))
             is_labeled = any(labels_of(path.parent, names) for path in chosen)
-            yield Version(exercise, origins, files_of(submission, exercise, origins), is_labeled)
+            yield Version(exercise, origins, files_of(submission, exercise, origins), is_labeled,
+                          replaced_in(submission, exercise, origins))
 
 
 def unrecognized(submission: Submission, starters: list[Version], assigned: dict[str, list[Exercise]],

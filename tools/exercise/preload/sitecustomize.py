@@ -22,6 +22,17 @@ class RoutedOutput:
         return getattr(self.protocol if is_support else sys.stderr, name)
 
 
+class StandardModuleFinder:
+    """Finds these standard modules even if the answer's directory has a file of the same name."""
+
+    def __init__(self, names: list[str]) -> None:
+        self.names = names
+        self.path = list(sys.path)  # the answer's directory is not on it yet
+
+    def find_spec(self, name: str, *_: object) -> "ModuleSpec | None":
+        return PathFinder.find_spec(name, self.path) if name in self.names else None
+
+
 def separate_stack(*error: object) -> None:
     print("\nstack trace:", file=sys.stderr)
     sys.__excepthook__(*error)  # type: ignore[arg-type]
@@ -30,6 +41,10 @@ def separate_stack(*error: object) -> None:
 sys.excepthook = separate_stack
 if os.environ.get("LAB_ROUTE_PRINTS"):
     sys.stdout = RoutedOutput()
+if stray_modules := os.environ.get("LAB_STRAY_MODULES"):
+    from importlib.machinery import ModuleSpec, PathFinder
+
+    sys.meta_path.insert(sys.meta_path.index(PathFinder), StandardModuleFinder(stray_modules.split(",")))
 
 # An answer in queue.py would hide the standard module, so import that while the answer is not on the path yet.
 main_module = os.path.basename(sys.argv[0]).removesuffix(".py")

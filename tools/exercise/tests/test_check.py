@@ -1,6 +1,7 @@
 """What check and prove make of what a build, the tests and the simulator said. Nothing is built."""
 
 import contextlib
+import json
 from dataclasses import replace
 from functools import partial
 from pathlib import Path
@@ -39,7 +40,8 @@ class Check(TestCase):
         self.mine = Path(folder.name)
         commands.write_files(WORKER_DIES.starter(), self.mine / "worker-dies")
 
-    def check(self, built=build.Built(), tests=build.Tests(5), first=verdict(), second=verdict(), exercise=WORKER_DIES):
+    def check(self, built=build.Built(), tests=build.Tests(5), first=verdict(), second=verdict(), exercise=WORKER_DIES,
+              run=check.check):
         self.simulate = mock.Mock(side_effect=[first, second])
         with contextlib.ExitStack() as replaced:
             for target, name, value in [
@@ -53,7 +55,7 @@ class Check(TestCase):
                 (crashes, "native_stack", lambda command: f"{self.mine}/worker-dies/queue.cpp:1"),
             ]:
                 replaced.enter_context(mock.patch.object(target, name, value))
-            return words_of(lambda: check.check(exercise))
+            return words_of(lambda: run(exercise, None, extra_seeds=None))
 
     def test_all_kept(self):
         status, said = self.check()
@@ -89,7 +91,34 @@ class Check(TestCase):
         status, said = self.check(exercise=advised, second=verdict("in-order"))
         self.assertEqual(status, 0)
         self.assertIn("--advisory", self.simulate.call_args.args[0])
-        self.assertRegex(said, r"(?s)warning: .* breaks in-order.*explanation of seed 42.*--advisory\n\nPASSED\n$")
+        self.assertRegex(said, r"(?s)warning: .* breaks in-order.*explanation of seed 42.*--advisory\n")
+        self.assertEqual(said.splitlines()[-1], "PASSED, with a warning: it breaks in-order")
+
+    def test_the_json_has_the_cause_in_one_line(self):
+        aborted = verdict()
+        aborted.first["abort"] = {"seed": 7, "what": "out of range", "checker": "abort"}
+        error = f"queue.cpp:3:1:   required from here\n{self.mine}/worker-dies/queue.hpp:9:1: error: no\n  9 | x"
+        for found, cause in [
+            ({}, None),
+            ({"built": build.Built(error)}, "queue.hpp:9:1: error: no"),
+            ({"tests": build.Tests(2, [], "Aborted\n  advice")}, "queue.cpp:1: Aborted"),
+            ({"tests": build.Tests(2, list("ABCDEFG"))}, "unit tests: A, B, C, D, E and 2 more"),
+            ({"first": verdict("one-holder")}, "seed 42, one-holder: task 4 was lost"),
+            ({"first": aborted}, "queue.cpp:1: seed 7, abort: out of range"),
+        ]:
+            self.assertEqual(json.loads(self.check(run=check.check_as_json, **found)[1])["cause"], cause)
+
+    def test_an_answer_that_could_not_run_gets_no_verdict_and_stays_solved(self):
+        self.check()
+        with self.assertRaises(crashes.Stalled) as stall:
+            crashes.cause("seed 3: error: the core `my/x` could not run for 300 s, because it was stopped\n  input: {}")
+        status, said = self.check(first=stall.exception)
+        self.assertEqual((status, said.splitlines()[-1]), (4, "NO VERDICT"))
+        self.assertNotIn("failed", said.lower())
+        result = json.loads(self.check(first=stall.exception, run=check.check_as_json)[1])
+        self.assertEqual((result["result"], result["cause"]),
+                         ("not-checked", "the answer could not run for 300 s, because it was stopped"))
+        self.assertEqual(commands.how_far(self.mine / "worker-dies"), "solved")
 
     def test_no_failure_claims_that_all_promises_are_kept(self):
         for failure in [{"tests": build.Tests(4, ["X"])}, {"built": build.Built("queue.cpp:1: error")},

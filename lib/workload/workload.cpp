@@ -65,15 +65,16 @@ bool had_fair_chance(const Settings& settings, const History& history, const Ope
 
 void check_served(const Workload& workload, const Settings& settings, const History& history,
                   std::size_t enough_attempts, Violations& found) {
+  const bool needs_each = workload.serves_every_kind || settings.number("serve_each_type") > 0;
   std::map<std::string, std::vector<std::size_t>> kinds;  // the operations of each
   for (std::size_t i = 0; i < history.operations.size(); ++i) {
     const Json& request = history.operations[i].request;
     const std::string kind = workload.kind_of ? workload.kind_of(request) : request.type();
-    kinds[workload.serves_every_kind ? kind : "request"].push_back(i);
+    kinds[needs_each ? kind : "request"].push_back(i);
   }
   const auto is_evidence = [&](std::size_t i) {
     const Operation& one = history.operations[i];
-    return workload.serves_every_kind ? workload.is_served(one) : one.outcome() == Outcome::ok;
+    return needs_each ? workload.is_served(one) : one.outcome() == Outcome::ok;
   };
   for (auto& [kind, attempts] : kinds) {
     if (std::ranges::any_of(attempts, is_evidence)) continue;

@@ -107,6 +107,20 @@ TEST(Workloads, EachKindOfRequestMustSucceedOnceItHasHadEnoughChances) {
   EXPECT_EQ(broken("lin-kv", history_of(calls)), "");
 }
 
+TEST(Workloads, OneSuccessIsEnoughForAProblemUnlessASettingAsksForEachType) {
+  std::vector<Call> calls(10, {"{'type':'add'}", unavailable});
+  calls.push_back({"{'type':'show'}", "{'type':'shown'}"});
+  Workload problem;
+  problem.check = [](const Settings&, const History&) { return Violations(); };
+  problem.serves_every_kind = false;
+  Settings settings(problem.settings);
+  EXPECT_TRUE(judge(problem, settings, history_of(calls)).empty());
+  EXPECT_FALSE(settings.set("serve_each_type", "1"));
+  const Violations found = judge(problem, settings, history_of(calls));
+  ASSERT_EQ(found.size(), 1U);
+  EXPECT_EQ(found.front().promise, "served");
+}
+
 TEST(Workloads, ALackOfEvidenceNeverHidesAWrongReply) {
   std::vector<Call> calls(10, {"{'type':'cas','key':0,'from':1,'to':2}", unavailable});
   calls.push_back({"{'type':'read','key':0}", "{'type':'read_ok','value':7}"});

@@ -5,6 +5,7 @@ import tomllib
 from collections.abc import Iterable
 from dataclasses import dataclass, replace
 from pathlib import Path
+from typing import Any
 
 import diffs
 import markers
@@ -251,11 +252,17 @@ def exercise_of(table: Table, folder: Path, language: str, step: int) -> Exercis
         seeds=keys.get("seeds", SEEDS) if language == CPP else keys.get("process-seeds", PROCESS_SEEDS),
         page=keys["page"], done=keys["done"].strip(), hints=tuple(hint.strip() for hint in keys["hints"]),
         checkpoint=keys.get("checkpoint", "").strip(), is_investigation=keys.get("investigation", False),
-        wrong=tuple(Variant(**one) for one in table.get("wrong", [])),
+        wrong=tuple(variant for one in table.get("wrong", []) for variant in variants_of(**one)),
         correct=tuple(Variant(**one) for one in table.get("correct", [])),
         plans=plans_in(folder, step), step=step, last_step=len(table.get("step", [])),
         required_steps=table.get("required-steps", len(table.get("step", []))),
     )
+
+
+def variants_of(python: tuple[tuple[str, str], ...] = (), **keys: Any) -> list[Variant]:
+    """The key `python` has the edits that make the same mistake in Python."""
+    variant = Variant(**keys)
+    return [variant, replace(variant, language="python", edits=python)] if python else [variant]
 
 
 def plans_in(folder: Path, step: int) -> dict[int, str]:

@@ -5,6 +5,7 @@ from collections.abc import Callable, Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, replace
 from functools import partial
+from itertools import chain
 
 import build
 import check
@@ -31,12 +32,24 @@ def prove(seeds: int, names: Sequence[str] = (), languages: Sequence[str] = LANG
           topics: Sequence[str] = ()) -> int:
     """Verifies the named exercises, or those of these systems and workloads, or all. Returns the exit code."""
     claims = (short_claims_of if short else claims_of)(seeds, names, languages)
+    chosen = [claim for claim in claims if not topics or claim.exercise.system in topics]
+    in_python = {claim.exercise.name: claim.exercise for claim in chosen if claim.exercise.language == "python"}
     count = 0
-    for problem in problems_of(claim for claim in claims if not topics or claim.exercise.system in topics):
+    for problem in chain(*map(missing_in_python, in_python.values()), problems_of(iter(chosen))):
         print(f"problem: {problem}", flush=True)
         count += 1
     print(f"problems: {count}" if count else "every stage and answer behaves as declared")
     return 1 if count else 0
+
+
+def missing_in_python(exercise: Exercise) -> Iterator[str]:
+    """All languages share the unit tests, but Python gets fewer seeds. So a mistake that only seeds catch in another
+    language must be proved in Python too, unless it is made in a stage that Python does not have."""
+    stages = {"", *(stage.name for stage in exercise.stages)}
+    proved = {wrong.name for wrong in exercise.wrong if wrong.language == "python"}
+    for wrong in exercise.wrong:
+        if exercise.is_workload and wrong.passes_unit_tests and wrong.stage in stages and wrong.name not in proved:
+            yield f"{exercise.name}_{wrong.name} passes the unit tests, so it needs its edits in Python: add `python`"
 
 
 def problems_of(claims: Iterator[Claim]) -> Iterator[str]:
@@ -178,8 +191,12 @@ def wrong_problems(wrong: Variant, answer: Answer) -> Iterator[str]:
     is_advisory = wrong.breaks == answer.exercise.solution.advisory
     simulator = answer.advisory_simulator() if is_advisory else answer.simulator()
     batches = [range(answer.exercise.seeds), check.faults_of(answer).sweep]
+    if is_advisory:
+        batches = [range(max(1, answer.exercise.seeds // check.SAMPLE))]
+    elif wrong.seed is not None:  # a check runs this seed in every language
+        batches = [range(wrong.seed, wrong.seed + 1)]
     others: set[str] = set()
-    for seeds in batches if wrong.seed is None else [range(wrong.seed, wrong.seed + 1)]:
+    for seeds in batches:
         while seeds and (verdict := build.simulate(simulator, promises, seeds[0], seeds[-1], "--first")).first:
             seed = min(int(run["seed"]) for run in verdict.first.values())
             if wrong.breaks in verdict.broken():

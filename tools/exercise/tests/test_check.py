@@ -322,6 +322,20 @@ class Claims(TestCase):
         claim = partial(prove.wrong_problems, Variant("", "", passes_unit_tests=False))
         self.assertIn("should fail the unit tests", self.problems(claim))
 
+    def test_an_advisory_promise_must_break_in_the_seeds_that_a_check_gives_it(self):
+        answer = Answer(EXERCISES["reconnect"], Path("answer"))
+        with mock.patch.object(build, "run_tests", lambda command: build.Tests(5)), \
+                mock.patch.object(build, "simulate", return_value=verdict()) as simulate:
+            problems = list(prove.wrong_problems(Variant("", "", "in-order", seed=900), answer))
+        self.assertEqual(problems, ["should break in-order, but breaks: nothing"])
+        self.assertEqual([call.args[2:4] for call in simulate.call_args_list], [(0, answer.exercise.seeds // 20 - 1)])
+
+    def test_a_mistake_that_only_seeds_catch_needs_a_version_in_python(self):
+        exercise = read_exercises("python")["lease-lock"]
+        self.assertEqual(list(prove.missing_in_python(exercise)), [])
+        in_cpp = replace(exercise, wrong=tuple(one for one in exercise.wrong if one.language == "c++"))
+        self.assertRegex("".join(prove.missing_in_python(in_cpp)), "^lease-lock_fences-only-writes passes the unit")
+
     def test_a_wrong_answers_explanation_fits_one_screen(self):
         claim = partial(prove.wrong_problems, Variant("", "", "one-holder"))
         for lines, fits in ((0, False), (40, True), (41, False)):

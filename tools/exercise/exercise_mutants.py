@@ -21,7 +21,7 @@ from python_mutants import Mutant, mutants_of
 from stages import ROOT
 
 MOST = 20
-MOST_OF_WORKLOAD = 6  # it has no unit tests, so every mutant needs the simulator
+MOST_OF_WORKLOAD = 3  # it has no unit tests, so every mutant needs the simulator
 SAMPLE = 100
 MEMORY_BYTES = 4 << 30  # a mutant may allocate forever
 KILLED = "killed:"

@@ -69,7 +69,8 @@ class Mutant:
         return range(first, (first if hasattr(self.original, "body") else self.original.end_lineno or first) + 1)
 
     def applied_to(self, source: str) -> str:
-        tree = Replacer(self).visit(ast.parse(source))
+        tree = ast.parse(source)
+        Replacer(self).visit(tree)
         for method in (one for one in ast.walk(tree) if isinstance(one, ast.FunctionDef)):
             if method.name == "on_message" and "_set_capped_timer" in self.replacement:
                 method.body.insert(0, ast.parse(RESETS_TRIES).body[0])

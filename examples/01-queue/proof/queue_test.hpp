@@ -82,6 +82,12 @@ class Bench {
     return results;
   }
 
+  /// The oldest `count` writes to the log become durable, and one input reports them all.
+  std::vector<Result> persist_oldest(std::size_t count) {
+    const auto persisted = host_.sync(core::Lane::control, count);
+    return persisted ? step(*persisted) : std::vector<Result>();
+  }
+
   /// Time goes by, and the timer fires if it was set for then.
   std::vector<Result> pass(core::Duration time) {
     now_.mono += time;

@@ -1,4 +1,4 @@
-// exercises/harness/queue/broker.hpp drives the broker. Its leases last ten seconds.
+// exercises/harness/queue/broker.hpp drives the broker. Leases last ten seconds by default.
 #include "broker.hpp"
 
 namespace queue {
@@ -7,8 +7,7 @@ TEST(HandOut, TheOldestPhotoComesFirst) {
   Broker broker;
   const TaskId owl = broker.enqueue("owl.jpg");
   broker.enqueue("wren.jpg");
-  const Delivery delivery = broker.gets("Ann", owl, "The oldest task comes first.");
-  broker.expect(delivery.payload.view() == "owl.jpg", R"(the payload "owl.jpg")");
+  broker.gets("Ann", owl, "The oldest task comes first.");
 }
 
 TEST(HandOut, TheNextWorkerGetsTheNextPhoto) {
@@ -22,10 +21,62 @@ TEST(HandOut, TheNextWorkerGetsTheNextPhoto) {
 
 TEST(HandOut, AWorkerCanLeaseSeveralPhotos) {
   Broker broker;
-  for (const char* photo : {"owl.jpg", "wren.jpg", "lake.jpg"}) broker.enqueue(photo);
-  broker.expect(broker.lease("Ann", 2).size() == 2, "Leased with two tasks",
-                "A worker gets as many tasks as the queue has, up to the command's max.");
-  broker.expect(!broker.lease("Bob", 5).empty(), "Leased with the remaining task");
+  const TaskIds ids = broker.enqueue_photos(7);
+  broker.gets_in_order("Ann", {ids[0], ids[1], ids[2]}, {.max = 3},
+                       "A worker gets the oldest tasks, in order, up to the command's max.");
+  broker.gets_in_order("Ann", {ids[3], ids[4]}, {.max = 2, .visibility_ms = 2'500},
+                       "All the tasks that have been handed out must leave the queue.");
+  broker.gets_in_order("Bob", {ids[5], ids[6]}, {.max = 5},
+                       "If fewer tasks than max are waiting, the worker gets them all.");
+  broker.gets_nothing("Bob", "All the tasks have been handed out.", {.max = 5});
+}
+
+TEST(HandOut, ALargeRequestIsFilledCompletely) {
+  Broker broker;
+  const TaskIds ids = broker.enqueue_photos(2 * many);
+  broker.gets_in_order("Ann", {ids.begin(), ids.begin() + many}, {.max = many},
+                       "Only the command's max limits how many tasks a worker gets.");
+  broker.gets_in_order("Bob", {ids.begin() + many, ids.end()}, {.max = many},
+                       "Bob gets exactly the tasks that Ann did not get.");
+  broker.gets_nothing("Ann", "All the tasks have been handed out.");
+}
+
+TEST(HandOut, ANewPhotoWaitsBehindTheOlderOnes) {
+  Broker broker;
+  broker.gets_nothing("Ann", "Nothing has been enqueued yet.");
+  broker.gets("Ann", broker.enqueue("lake.jpg"));
+  const TaskIds ids = broker.enqueue_photos(3);
+  broker.gets("Bob", ids[0], "A queue that was empty must work again.");
+  const TaskId owl = broker.enqueue("owl.jpg");
+  broker.gets_in_order("Ann", {ids[1], ids[2], owl}, {.max = 4}, "The oldest task comes first.");
+}
+
+TEST(HandOut, EachQueueHasItsOwnPhotos) {
+  Broker broker;
+  const TaskId letter = broker.enqueue("Dear Bob", "mail");
+  const TaskIds ids = broker.enqueue_photos(2);
+  const TaskId reply = broker.enqueue("Dear Pat", "mail");
+  broker.gets_nothing("Ann", "That queue has no task.", {.queue = "videos"});
+  broker.gets_in_order("Ann", ids, {.max = 5}, R"(Ann asked the queue "photos".)");
+  broker.gets_in_order("Bob", {letter, reply}, {.max = 5, .queue = "mail"},
+                       "Handing out the tasks of one queue must not change another queue.");
+}
+
+TEST(HandOut, AnAckLeavesTheWaitingPhotosAlone) {
+  Broker broker;
+  const TaskIds ids = broker.enqueue_photos(3);
+  broker.ack(broker.gets("Ann", ids[0]));
+  broker.gets_in_order("Bob", {ids[1], ids[2]}, {.max = 5}, "Ann's ack concerns only her task.");
+}
+
+TEST(HandOut, EveryPayloadArrivesUnchanged) {
+  Broker broker;
+  TaskIds ids;
+  for (const std::string& payload : {std::string("owl.jpg"), std::string(), std::string("owl.jpg"),
+                                     std::string(" \0\xff\n", 4), std::string(20'000, 'x')}) {
+    ids.push_back(broker.enqueue(payload));
+  }
+  broker.gets_in_order("Ann", ids, {.max = 9}, "Each upload is a task, whatever its payload is.");
 }
 
 }  // namespace queue

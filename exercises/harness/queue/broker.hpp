@@ -1,92 +1,176 @@
 // The fixture of the queue's exercises. It tells each request and reply as part of the test's
-// story. Leases last ten seconds, and writes are durable at once unless a test uses ask().
+// story. Writes are durable at once unless a test uses ask().
 #pragma once
 
+#include <algorithm>
 #include <chrono>
 #include <cstdint>
+#include <map>
 #include <set>
 #include <string>
 #include <string_view>
 #include <variant>
 #include <vector>
 
+#include "narrator.hpp"
 #include "queue_test.hpp"
-#include "story.hpp"
 
 namespace queue {
 
+using exercise::many;
+using TaskIds = std::vector<TaskId>;
+
+inline constexpr const char* photos = "photos";
+
 inline std::string name_of(TaskId task) { return "task " + std::to_string(task.value); }
+
+/// What a worker asks for.
+struct Terms {
+  std::uint32_t max = 1;
+  std::uint32_t visibility_ms = 10'000;
+  std::string queue = photos;
+};
 
 /// A task and its token, in a worker's hands.
 struct Delivery : LeasedTask {
   std::string worker;
+  std::string queue = photos;
 };
 
-class Broker {
+class Broker : public exercise::Narrator {
  public:
   explicit Broker(const Config& config = {}) : bench_(config) {}
 
-  TaskId enqueue(const std::string& payload) { return enqueue(NewTask{core::Bytes(payload)}); }
+  TaskId enqueue(const std::string& payload, const std::string& queue = photos) {
+    return enqueue(NewTask{core::Bytes(payload)}, queue);
+  }
 
   TaskId enqueue(const NewTask& task, const std::string& queue = photos) {
-    std::string event = "Pat enqueues " + exercise::in_quotes(task.payload.view());
+    std::string event = "Pat enqueues " + text_of(task.payload);
     if (queue != photos) event += " in another queue, " + exercise::in_quotes(queue);
     if (task.delay_ms > 0) event += " with delay_ms " + std::to_string(task.delay_ms);
     if (task.max_attempts > 0) event += " with max_attempts " + std::to_string(task.max_attempts);
-    const auto ids = send<Enqueued>(event, Enqueue{queue, {task}}, "Enqueued").tasks;
-    return expect(ids.size() == 1, "Enqueued with one ID") ? ids[0] : TaskId{};
+    return enqueue(event, Enqueue{queue, {task}}).front();
   }
 
-  std::vector<LeasedTask> lease(const std::string& worker, std::uint32_t max = 1) {
-    const std::string count = max == 1 ? "a task" : "up to " + std::to_string(max) + " tasks";
-    const Lease command{photos, worker, max, 10'000, 0};
-    return send<Leased>(worker + " asks for " + count + ", for 10000 ms", command, "Leased").tasks;
+  TaskIds enqueue_photos(std::uint32_t count) {
+    Enqueue command{photos, {}};
+    for (std::uint32_t number = 1; number <= count; ++number) {
+      command.tasks.push_back({core::Bytes("photo-" + std::to_string(number) + ".jpg")});
+    }
+    return enqueue("Pat enqueues " + std::to_string(count) + " photos in one request", command);
   }
 
-  Delivery gets(const std::string& worker, TaskId task, std::string_view advice = "") {
-    const auto leased = lease(worker);
+  /// Checks the payload and the expiry time of each task that the worker gets.
+  std::vector<Delivery> lease(const std::string& worker, const Terms& terms = {}) {
+    std::string event = worker + " asks for ";
+    event += terms.max == 1 ? "a task" : "up to " + std::to_string(terms.max) + " tasks";
+    if (terms.queue != photos) event += " of " + exercise::in_quotes(terms.queue);
+    event += ", for " + std::to_string(terms.visibility_ms) + " ms";
+    const Lease command{terms.queue, worker, terms.max, terms.visibility_ms, 0};
+    std::vector<Delivery> deliveries;
+    for (const LeasedTask& task : send<Leased>(event, command, "Leased").tasks) {
+      check_payload(task.task, task.payload);
+      check_expiry(task, terms);
+      deliveries.push_back({task, worker, terms.queue});
+    }
+    return deliveries;
+  }
+
+  Delivery gets(const std::string& worker, TaskId task, std::string_view advice = "",
+                const Terms& terms = {}) {
+    const auto leased = lease(worker, terms);
     const bool holds = leased.size() == 1 && leased[0].task == task;
     std::string why(advice);
-    if (leased.size() > 1) why = "The command's max is 1, so the reply may have only one task.";
-    if (leased.empty() && delivered_.contains(task))
-      why += (why.empty() ? "" : " ") + delay_of(task);
+    if (leased.size() > terms.max) {
+      why = "The command's max is 1, so the reply may have only one task.";
+    }
+    if (leased.empty() && delivered_.contains(task) && !exercise::has_failed()) {
+      why += (why.empty() ? "" : " ") + delay_of(task, terms.queue);
+    }
     expect(holds, "Leased with " + name_of(task), why);
     delivered_.insert(task);
-    return {holds ? leased[0] : LeasedTask{}, worker};
+    return holds ? leased[0] : Delivery{};
   }
 
-  void gets_nothing(const std::string& worker, std::string_view advice) {
-    expect(lease(worker).empty(), "Leased with no task", advice);
+  /// Always returns as many deliveries as there are `tasks`.
+  std::vector<Delivery> gets_in_order(const std::string& worker, const TaskIds& tasks,
+                                      const Terms& terms, std::string_view advice = "") {
+    auto leased = lease(worker, terms);
+    expect(ids_of(leased) == tasks, "Leased" + with_tasks(tasks), advice);
+    leased.resize(tasks.size());
+    return leased;
+  }
+
+  /// Tasks that have been delivered before may come in any order.
+  void gets_only(const std::string& worker, const TaskIds& tasks, std::string_view advice) {
+    const TaskIds leased = ids_of(lease(worker, {.max = 2 * many}));
+    expect(std::multiset(leased.begin(), leased.end()) == std::multiset(tasks.begin(), tasks.end()),
+           "Leased" + with_tasks(tasks), advice);
+  }
+
+  void gets_nothing(const std::string& worker, std::string_view advice, const Terms& terms = {}) {
+    expect(lease(worker, terms).empty(), "Leased with no task", advice);
   }
 
   void ack(const Delivery& of, std::string_view advice = "") {
-    send<Done>(action_on("acks", of), Ack{photos, held(of)}, "Done", advice);
+    send<Done>(action_on("acks", of), Ack{of.queue, held(of)}, "Done", advice);
   }
-  void nack(const Delivery& of) {
-    send<Done>(action_on("nacks", of), Nack{photos, held(of)}, "Done");
+  void nack(const Delivery& of, std::string_view advice = "") {
+    send<Done>(action_on("nacks", of), Nack{of.queue, held(of)}, "Done", advice);
   }
-  void extend(const Delivery& of) {
-    const Extend command{photos, held(of), 10'000};
-    send<Done>(action_on("extends", of) + ", to 10000 ms from now", command, "Done");
+  void extend(const Delivery& of, std::uint32_t ms, std::string_view advice = "") {
+    send<Done>(extension_of(of, ms), Extend{of.queue, held(of), ms}, "Done", advice);
   }
-  void ack_is_stale(const Delivery& of, std::string_view advice) {
-    is_refused(action_on("acks", of), Ack{photos, held(of)}, Refusal::stale_lease, advice);
+  void ack_is_refused(const Delivery& of, Refusal reason, std::string_view advice) {
+    is_refused(action_on("acks", of), Ack{of.queue, held(of)}, reason, advice);
   }
 
-  std::vector<TaskInfo> dead_letters() {
-    const ListDead command{photos, {}, 10};
-    return send<DeadLetters>("Pat lists the dead letters", command, "DeadLetters").tasks;
+  /// The token is good for no ack, nack or extension.
+  void is_stale(const Delivery& of, std::string_view advice) {
+    ack_is_refused(of, Refusal::stale_lease, advice);
+    is_refused(action_on("nacks", of), Nack{of.queue, held(of)}, Refusal::stale_lease, advice);
+    is_refused(extension_of(of, 60'000), Extend{of.queue, held(of), 60'000}, Refusal::stale_lease,
+               advice);
+  }
+
+  void has_dead_letters(const TaskIds& tasks, std::string_view advice) {
+    const ListDead command{photos, {}, 2 * many};
+    const auto dead = send<DeadLetters>("Pat lists the dead letters", command, "DeadLetters").tasks;
+    const TaskIds ids = ids_of(dead);
+    const bool have_failed = std::ranges::all_of(
+        dead, [](const TaskInfo& letter) { return letter.state == TaskState::failed; });
+    expect(have_failed &&
+               std::multiset(ids.begin(), ids.end()) == std::multiset(tasks.begin(), tasks.end()),
+           "DeadLetters" + with_tasks(tasks) + (tasks.empty() ? "" : " (failed)"), advice);
+    for (const TaskInfo& letter : dead) check_payload(letter.task, letter.payload);
+  }
+  void retry_dead(TaskId task, std::string_view advice = "") {
+    send<Done>("Pat retries the dead letter " + name_of(task), RetryDead{photos, task}, "Done",
+               advice);
+  }
+  void drop_dead(TaskId task, std::string_view advice = "") {
+    send<Done>("Pat drops the dead letter " + name_of(task), DropDead{photos, task}, "Done",
+               advice);
+  }
+
+  /// Expects one reply, of any type.
+  Result reply_to(const std::string& event, const Command& command, std::string_view expected,
+                  std::string_view advice = "") {
+    if (exercise::has_failed()) return {};
+    tell(event);
+    std::vector<Result> results = bench_.ask(command);
+    for (Result& result : bench_.persist()) results.push_back(std::move(result));
+    tell_replies(results);
+    return expect(results.size() == 1, expected, advice) ? results.front() : Result();
   }
 
   /// Expects one reply, of type T.
   template <class T>
   T send(const std::string& event, const Command& command, std::string_view expected,
          std::string_view advice = "") {
-    exercise::tell(event);
-    std::vector<Result> results = bench_.ask(command);
-    for (Result& result : bench_.persist()) results.push_back(std::move(result));
-    tell_replies(results);
-    const T* reply = results.size() == 1 ? std::get_if<T>(&results.front()) : nullptr;
+    const Result result = reply_to(event, command, expected, advice);
+    const T* reply = std::get_if<T>(&result);
     return expect(reply != nullptr, expected, advice) ? *reply : T{};
   }
 
@@ -96,39 +180,77 @@ class Broker {
     expect(send<Refused>(event, command, expected, advice).reason == reason, expected, advice);
   }
 
-  /// Leaves the writes unfinished. Returns the number of replies, as does persist().
+  /// Leaves the writes unfinished. Returns the number of replies, as do the next two.
   std::size_t ask(const std::string& event, const Command& command) {
-    exercise::tell(event + "; the disk finishes no write");
+    tell(event + "; the disk finishes no write");
     return tell_replies(bench_.ask(command));
   }
+  std::size_t persist_oldest() {
+    tell("only the oldest write becomes durable");
+    return tell_replies(bench_.persist_oldest(1));
+  }
   std::size_t persist() {
-    exercise::tell("all writes become durable");
-    return tell_replies(bench_.persist());
+    tell("all writes become durable, and one report covers them all");
+    std::vector<Result> results = bench_.persist_oldest(SIZE_MAX);
+    for (Result& result : bench_.persist()) results.push_back(std::move(result));
+    return tell_replies(results);
   }
 
   void pass(std::chrono::milliseconds time) {
-    exercise::tell(std::to_string(time.count()) + " ms pass");
+    tell(std::to_string(time.count()) + " ms pass");
     bench_.pass(time);
   }
+  void set_wall_clock(std::chrono::hours by) {
+    tell("an administrator sets the wall clock " + std::to_string(std::chrono::abs(by).count()) +
+         (by < 0h ? " h back" : " h forward"));
+    bench_.jump_wall_clock(by);
+  }
   void crash(std::chrono::milliseconds down = 0ms) {
-    exercise::tell("the broker crashes, and restarts " +
-                   (down == 0ms ? "at once" : std::to_string(down.count()) + " ms later"));
+    tell("the broker crashes, and restarts " +
+         (down == 0ms ? "at once" : std::to_string(down.count()) + " ms later"));
     bench_.crash(down);
   }
 
   /// About the last reply.
-  bool expect(bool holds, std::string_view expected, std::string_view advice = "") const {
-    return exercise::expect(holds, expected, replied_, advice);
+  bool expect(bool holds, std::string_view expected, std::string_view advice = "") {
+    return Narrator::expect(holds, expected, replied_, advice);
   }
 
-  static constexpr const char* photos = "photos";
-
  private:
+  TaskIds enqueue(const std::string& event, const Enqueue& command) {
+    TaskIds ids = send<Enqueued>(event, command, "Enqueued").tasks;
+    expect(ids.size() == command.tasks.size(), "Enqueued with one ID for each task");
+    ids.resize(command.tasks.size());
+    for (std::size_t at = 0; at < ids.size(); ++at) payloads_[ids[at]] = command.tasks[at].payload;
+    return ids;
+  }
+
+  void check_payload(TaskId task, const core::Bytes& payload) {
+    const auto sent = payloads_.find(task);
+    if (sent == payloads_.end() || sent->second == payload) return;
+    const auto described = [&](const core::Bytes& bytes) {
+      return name_of(task) + " with the " + std::to_string(bytes.size()) + " bytes " +
+             text_of(bytes);
+    };
+    Narrator::expect(false, described(sent->second), described(payload),
+                     "A task keeps the payload that it was enqueued with.");
+  }
+
+  void check_expiry(const LeasedTask& task, const Terms& terms) {
+    const auto left =
+        std::chrono::round<std::chrono::milliseconds>(task.expires_at - bench_.now().wall);
+    if (left.count() == terms.visibility_ms) return;
+    const std::string lease = "the lease of " + name_of(task.task) + " expires in ";
+    Narrator::expect(false, lease + std::to_string(terms.visibility_ms) + " ms",
+                     lease + std::to_string(left.count()) + " ms",
+                     "The worker is told when its lease ends: the wall clock plus visibility_ms.");
+  }
+
   /// For a task that should be back by now: polls on, without telling, to see how late it is.
-  std::string delay_of(TaskId task) {
+  std::string delay_of(TaskId task, const std::string& queue) {
     for (int ms = 500; ms <= 30'000; ms += 500) {
       bench_.pass(500ms);
-      std::vector<Result> results = bench_.ask(Lease{photos, "Pat", 1, 10'000, 0});
+      std::vector<Result> results = bench_.ask(Lease{queue, "Pat", 1, 10'000, 0});
       for (Result& result : bench_.persist()) results.push_back(std::move(result));
       const Leased* leased = results.empty() ? nullptr : std::get_if<Leased>(&results.front());
       if (leased == nullptr || leased->tasks.empty() || leased->tasks[0].task != task) continue;
@@ -146,10 +268,29 @@ class Broker {
   static std::string action_on(const std::string& action, const Delivery& of) {
     return of.worker + " " + action + " " + name_of(of.task) + " with " + token_of(of.lease);
   }
+  static std::string extension_of(const Delivery& of, std::uint32_t ms) {
+    return action_on("extends", of) + ", to " + std::to_string(ms) + " ms from now";
+  }
+
+  static std::string text_of(const core::Bytes& payload) {
+    constexpr std::size_t most = 20;
+    std::string text;
+    for (const char c : payload.view().substr(0, most)) text += c >= ' ' && c <= '~' ? c : '?';
+    return exercise::in_quotes(payload.size() > most ? text + "..." : text);
+  }
+
+  static TaskId id_of(TaskId task) { return task; }
+  static TaskId id_of(const auto& task) { return task.task; }
+  template <class T>
+  static TaskIds ids_of(const std::vector<T>& tasks) {
+    TaskIds ids;
+    for (const T& task : tasks) ids.push_back(task.task);
+    return ids;
+  }
 
   static std::string item_of(TaskId task) { return name_of(task); }
   static std::string item_of(const LeasedTask& task) {
-    return name_of(task.task) + " (" + exercise::in_quotes(task.payload.view()) + ", attempt " +
+    return name_of(task.task) + " (" + text_of(task.payload) + ", attempt " +
            std::to_string(task.attempt) + " of " + std::to_string(task.max_attempts) + ", " +
            token_of(task.lease) + ")";
   }
@@ -158,6 +299,11 @@ class Broker {
   }
   template <class T>
   static std::string with_tasks(const std::vector<T>& tasks) {
+    if (tasks.size() > 2) {
+      std::vector<std::uint64_t> ids;
+      for (const T& task : tasks) ids.push_back(id_of(task).value);
+      return " with the tasks " + exercise::abridged(ids);
+    }
     std::string text;
     for (const T& task : tasks) text += (text.empty() ? " with " : " and ") + item_of(task);
     return tasks.empty() ? " with no task" : text;
@@ -177,17 +323,17 @@ class Broker {
   }
 
   std::size_t tell_replies(const std::vector<Result>& results) {
-    replied_ = results.empty() ? "no reply" : "";
-    for (const Result& result : results) {
-      replied_ += (replied_.empty() ? "" : ", and a second reply: ") + text_of(result);
-    }
-    exercise::tell("  -> " + replied_);
+    replied_ = results.empty() ? "no reply" : text_of(results.front());
+    if (results.size() == 2) replied_ += ", and a second reply: " + text_of(results.back());
+    if (results.size() > 2) replied_ = std::to_string(results.size()) + " replies";
+    tell("  -> " + replied_);
     return results.size();
   }
 
   Bench bench_;
   std::string replied_;
   std::set<TaskId> delivered_;
+  std::map<TaskId, core::Bytes> payloads_;
 };
 
 }  // namespace queue

@@ -20,7 +20,7 @@ def decode_job(payload: str) -> Json:
         return {}
     job = {"photo": thumbnail.photo, "width": thumbnail.width}
     height = asdict(thumbnail).get("height")
-    if isinstance(height, int) and 0 < height < 2**32:  # the checker cannot represent any other
+    if type(height) is int and 0 < height < 2**32:  # the checker cannot represent any other
         job["height"] = height
     return {"job": job}
 

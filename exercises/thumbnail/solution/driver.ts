@@ -8,7 +8,8 @@ serve({
     const job: (Thumbnail & { height?: unknown }) | undefined = decode(Buffer.from(payload, "base64").toString());
     if (!job) return {};
     const { photo, width, height } = job;
-    const fits = typeof height === "number" && height > 0 && height < 2 ** 32; // the checker cannot represent any other
+    // The checker cannot represent any other height.
+    const fits = typeof height === "number" && Number.isInteger(height) && height > 0 && height < 2 ** 32;
     return { job: { photo, width, height: fits ? height : undefined } };
   },
 });

@@ -22,7 +22,7 @@ constexpr std::array<sim::Promise, 2> promises = {{
     {"no-ghosts", "The list drops users who have left, and those of a server that has timed out."},
 }};
 
-constexpr int timeout_ms = 5'000;  // at exactly this age, a heartbeat may count or not
+constexpr int timeout_ms = 5'000;
 constexpr std::array<const char*, 3> names = {"Pat", "Ann", "Bob"};
 
 struct Heartbeats {
@@ -46,7 +46,7 @@ void check_user(Case& one, const std::string& name, bool is_listed, const Heartb
     const int age_ms = now_ms - heartbeat.now_ms;
     reason = server + " reported that name " + std::to_string(age_ms) + " ms ago";
     if (!is_listed && age_ms < timeout_ms) one.broken("who-is-there", missing + reason);
-    if (is_listed && age_ms <= timeout_ms) return;
+    if (is_listed && age_ms < timeout_ms) return;
   }
   if (is_listed) one.broken("no-ghosts", name + " is still listed, but " + reason);
 }

@@ -1,140 +1,252 @@
-// The fixture of the chat's exercises: one server, whose writes are durable at once. Requests,
-// replies and deliveries become the test's story.
+// The fixture of the chat's exercises: one server, whose writes are durable at once unless a test
+// pauses its disk. Requests, replies and deliveries become the test's story.
 #pragma once
 
+#include <algorithm>
+#include <array>
 #include <cstdint>
 #include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
-#include "story.hpp"
+#include "narrator.hpp"
+#include "sim/scripted_host.hpp"
 #include "system.hpp"
 
 namespace chat {
 
+using exercise::many;
+
 inline constexpr core::SessionId ann{1};
 inline constexpr core::SessionId bob{2};
+inline constexpr core::SessionId pat{3};
+inline constexpr core::SessionId bobs_phone{4};  // a second connection with the name Bob
+inline constexpr std::uint64_t first_guest = 5;  // all further connections are named Guest
+
+inline constexpr const char* darkroom = "darkroom";
 
 using Numbers = std::vector<Number>;
 
-class OneServer {
+inline Numbers from_to(Number first, Number last) {
+  Numbers numbers;
+  for (Number number = first; number <= last; ++number) numbers.push_back(number);
+  return numbers;
+}
+
+class OneServer : public exercise::Narrator {
  public:
-  /// A new client gets this much history.
-  static constexpr std::uint32_t shown_messages = 3;
-
-  OneServer() { step(core::Start<Protocol>{{}, 1}); }
-
-  /// Returns the number that the reply gives as `first`.
-  Number join(core::SessionId who, std::optional<Number> after = {}) {
-    exercise::tell(name_of(who) + (after ? " joins again, with after " + std::to_string(*after)
-                                         : " joins for the first time (shown_messages is 3)"));
-    request(who, Join{"darkroom", name_of(who), {}, after});
-    return replied_;
+  /// A new client gets `shown_messages` of the history.
+  explicit OneServer(std::uint32_t shown_messages = 3) {
+    config_.self = {2};
+    config_.members = {{{1}, "broker"}, {{2}, "server"}};
+    config_.shown_messages = shown_messages;
+    step(host_.start(config_, 0));
   }
-  /// The text doubles as the ID. Returns the acknowledged number.
-  Number say(core::SessionId who, const std::string& text) {
-    exercise::tell(name_of(who) + " says " + exercise::in_quotes(text) +
-                   (ids_.insert(text).second ? "" : " again, with the same ID"));
-    request(who, Say{"darkroom", text, 0, text});
-    return replied_;
+
+  void join(core::SessionId who, std::optional<Number> after = {}) {
+    const std::string shown = std::to_string(config_.shown_messages);
+    tell(label_of(who) + (after ? " joins again, with after " + std::to_string(*after)
+                                : " joins for the first time (shown_messages is " + shown + ")"));
+    request(who, Join{darkroom, name_of(who), {}, after});
   }
-  /// The same in a room of the test's choice.
-  void join_room(core::SessionId who, const std::string& room) {
-    exercise::tell(name_of(who) + " joins " + room);
-    request(who, Join{room, name_of(who), {}, {}});
+  void join_room(core::SessionId who, const std::string& room, std::optional<Number> after = {}) {
+    tell(label_of(who) + " joins " + room +
+         (after ? ", with after " + std::to_string(*after) : ""));
+    request(who, Join{room, name_of(who), {}, after});
+  }
+
+  /// Without an `id`, the text doubles as the ID.
+  void say(core::SessionId who, const std::string& text, const std::string& id = "") {
+    post(who, darkroom, text, id.empty() ? text : id, id.empty() ? "" : " with the ID " + id);
   }
   void say_in(core::SessionId who, const std::string& room, const std::string& text) {
-    exercise::tell(name_of(who) + " says " + exercise::in_quotes(text) + " in " + room);
-    request(who, Say{room, text, 0, text});
+    post(who, room, text, text, " in " + room);
   }
+  /// Says "photo 1", "photo 2" and so on in darkroom. One sync makes them all durable.
+  void say_photos(core::SessionId who, unsigned count) {
+    summarize(label_of(who) + " posts " + std::to_string(count) + " messages", [&] {
+      pause_disk();
+      for (unsigned at = 1; at <= count; ++at) say(who, "photo " + std::to_string(at));
+      resume_disk();
+    });
+  }
+
   void leave(core::SessionId who, const std::string& room) {
-    exercise::tell(name_of(who) + " leaves " + room);
+    tell(label_of(who) + " leaves " + room);
     request(who, Leave{room});
   }
   void close(core::SessionId who) {
-    exercise::tell(name_of(who) + "'s connection closes");
+    tell(label_of(who) + "'s connection closes");
     step(core::Closed{who});
   }
   void set_buffer_full(core::SessionId who, bool full) {
-    exercise::tell(name_of(who) + (full ? "'s send buffer is full" : "'s send buffer has drained"));
+    tell(label_of(who) + (full ? "'s send buffer is full" : "'s send buffer has drained"));
     step(core::Backlog{who, 0, full});
   }
 
-  /// The numbers of all messages that this connection has been sent.
-  Numbers sent_to(core::SessionId who) { return sent_[who]; }
+  void pause_disk() {
+    tell("the disk stops finishing writes");
+    is_disk_paused_ = true;
+  }
+  void finish_oldest_write() {
+    tell("only the oldest write becomes durable");
+    if (!host_.unsynced.empty()) step(host_.sync_one());
+  }
+  void resume_disk() {
+    tell("all writes become durable");
+    is_disk_paused_ = false;
+    for (const core::Persisted& persisted : host_.sync_all()) step(persisted);
+  }
+  /// Everybody has a new connection afterward, which has been sent nothing.
+  void restart() {
+    tell("the server crashes and restarts, which ends all connections");
+    sent_.clear();
+    people_.clear();
+    step(host_.start(config_, 0));
+  }
 
+  /// About all the messages that this connection has been sent.
   void expect_sent(core::SessionId who, const Numbers& expected, std::string_view advice = "") {
-    const auto text_of = [&](const Numbers& numbers) {
-      return "messages sent to " + name_of(who) + ": " + exercise::listed(numbers);
-    };
-    exercise::expect_text(text_of(sent_[who]), text_of(expected), advice);
+    // An answer may use its timer to send a long backlog in parts.
+    for (unsigned left = many; left > 0 && sent_[who].size() < expected.size(); --left) {
+      if (!host_.next_timeout()) break;
+      now_.mono = std::max(now_.mono, *host_.next_timeout());
+      step(core::Timeout{});
+    }
+    const std::string sent = "messages sent to " + label_of(who) + ": ";
+    expect(sent_[who] == expected, sent + exercise::abridged(expected),
+           sent + exercise::abridged(sent_[who]), advice);
   }
 
   /// About the latest user list of `room` that this connection has been sent.
   void expect_people(core::SessionId who, const std::string& room,
                      const std::vector<std::string>& expected, std::string_view advice = "") {
-    const std::string list = name_of(who) + "'s user list of " + room + ": ";
-    exercise::expect_text(list + exercise::listed(people_[who][room]),
-                          list + exercise::listed(expected), advice);
+    const std::string list = label_of(who) + "'s user list of " + room + ": ";
+    expect(people_[who][room] == expected, list + exercise::listed(expected),
+           list + exercise::listed(people_[who][room]), advice);
   }
 
-  /// About the reply to the last join or say.
-  void expect_number(Number expected, std::string_view advice = "") const {
-    exercise::expect(replied_ == expected, reply_kind_ + std::to_string(expected),
-                     replied_ == 0 ? "no such reply" : reply_kind_ + std::to_string(replied_),
-                     advice);
+  /// About the reply to the last request.
+  void expect_reply(std::string_view expected, std::string_view advice = "") {
+    expect(replied_ == expected, expected, replied_, advice);
+  }
+  void expect_said(Number number, std::string_view advice = "") {
+    expect_reply(text_of(Said{"", "", number}), advice);
+  }
+  void expect_first(Number first, std::string_view advice = "") {
+    expect_reply(text_of(Joined{"", 0, first, 0}), advice);
+  }
+  void expect_last(Number last) {
+    expect(joined_last_ == last, "Joined with last " + std::to_string(last),
+           "Joined with last " + std::to_string(joined_last_),
+           "In Joined, last is the number of that room's latest message.");
+  }
+
+  void expect_page(core::SessionId who, const std::string& room, const Numbers& expected,
+                   std::string_view advice) {
+    tell(label_of(who) + " reads the latest messages of " + room);
+    request(who, Read{room, {}});
+    expect_reply("Page with the messages " + exercise::abridged(expected), advice);
   }
 
  private:
-  static std::string name_of(core::SessionId who) { return who == ann ? "Ann" : "Bob"; }
+  static std::string name_of(core::SessionId who) {
+    constexpr std::array names = {"Ann", "Bob", "Pat", "Bob"};
+    return who.value < first_guest ? names.at(who.value - 1) : "Guest";
+  }
+  static std::string label_of(core::SessionId who) {
+    if (who.value >= first_guest) return "guest " + std::to_string(who.value - first_guest + 1);
+    return who == bobs_phone ? "Bob's phone" : name_of(who);
+  }
 
-  static Config config() {
-    Config config;
-    config.self = {2};
-    config.members = {{{1}, "broker"}, {{2}, "server"}};
-    config.shown_messages = shown_messages;
-    return config;
+  static std::string text_of(const Result& result) {
+    if (const auto* joined = std::get_if<Joined>(&result)) {
+      return "Joined with first " + std::to_string(joined->first);
+    }
+    if (const auto* said = std::get_if<Said>(&result)) {
+      return "Said with number " + std::to_string(said->number);
+    }
+    if (const auto* page = std::get_if<Page>(&result)) {
+      Numbers numbers;
+      for (const Message& message : page->messages) numbers.push_back(message.number);
+      return "Page with the messages " + exercise::abridged(numbers);
+    }
+    return std::holds_alternative<Left>(result) ? "Left" : "Refused";
+  }
+
+  void post(core::SessionId who, const std::string& room, const std::string& text,
+            const std::string& id, const std::string& detail) {
+    const bool is_new = posted_.insert_or_assign({room, id}, words_of(name_of(who), text)).second;
+    tell(label_of(who) + " says " + exercise::in_quotes(text) + detail +
+         (is_new ? "" : " again, with the same ID"));
+    request(who, Say{room, id, 0, text});
   }
 
   void request(core::SessionId who, const Command& command) {
-    replied_ = 0;
-    reply_kind_ =
-        std::holds_alternative<Join>(command) ? "Joined with first " : "Said with number ";
+    replied_ = "no reply";
     step(core::Request<Protocol>{who, {++last_request_}, command});
   }
 
   void step(const Input& input) {
-    Ready ready;
-    chat_.step({}, input, ready);
+    if (exercise::has_failed()) return;
+    const Ready ready = host_.step(now_, input);
     for (const auto& reply : ready.replies) {
-      if (const auto* joined = std::get_if<Joined>(&reply.result)) replied_ = joined->first;
-      if (const auto* said = std::get_if<Said>(&reply.result)) replied_ = said->number;
-      exercise::tell("  -> " +
-                     (replied_ == 0 ? "another reply" : reply_kind_ + std::to_string(replied_)));
+      tell("  -> " + text_of(reply.result));
+      if (reply.request.value == last_request_) replied_ = text_of(reply.result);
+      if (const auto* joined = std::get_if<Joined>(&reply.result)) joined_last_ = joined->last;
     }
+    deliver(ready);
+    if (is_disk_paused_) return;
+    for (const core::Persisted& persisted : host_.sync_all()) step(persisted);
+  }
+
+  void deliver(const Ready& ready) {
+    std::map<core::SessionId, Numbers> numbers;
+    std::vector<const Message*> messages;
     for (const auto& push : ready.pushes) {
-      for (const core::SessionId to : push.sessions) deliver(to, push.event);
+      const auto* message = std::get_if<Message>(&push.event);
+      const auto* presence = std::get_if<Presence>(&push.event);
+      if (message != nullptr) messages.push_back(message);
+      for (const core::SessionId to : push.sessions) {
+        if (message != nullptr) numbers[to].push_back(message->number);
+        if (presence != nullptr) people_[to][presence->room] = presence->people;
+      }
     }
-    for (const auto& write : ready.writes) step(core::Persisted{write.lane, write.seq});
+    for (const auto& [to, sent] : numbers) {
+      tell("  -> " +
+           (sent.size() == 1 ? "message " + std::to_string(sent.front())
+                             : "messages " + exercise::abridged(sent)) +
+           " to " + label_of(to));
+      sent_[to].insert(sent_[to].end(), sent.begin(), sent.end());
+    }
+    for (const Message* message : messages) check_unchanged(*message);
   }
 
-  void deliver(core::SessionId to, const Event& event) {
-    if (const auto* presence = std::get_if<Presence>(&event)) {
-      people_[to][presence->room] = presence->people;
-    } else if (const auto* message = std::get_if<Message>(&event)) {
-      exercise::tell("  -> message " + std::to_string(message->number) + " to " + name_of(to));
-      sent_[to].push_back(message->number);
-    }
+  static std::string words_of(const std::string& sender, const std::string& text) {
+    return exercise::in_quotes(text) + " from " + sender;
   }
 
-  AnyChat chat_{config(), 0};
+  void check_unchanged(const Message& message) {
+    const auto posted = posted_.find({message.room, message.id});
+    const std::string words = words_of(message.from, message.text);
+    if (posted != posted_.end() && posted->second == words) return;
+    expect(
+        false,
+        posted == posted_.end() ? "a message that was posted in " + message.room : posted->second,
+        words, "A message keeps its room, its ID, its sender and its text.");
+  }
+
+  Config config_;
+  sim::ScriptedHost<AnyChat> host_;
+  core::Now now_;
+  bool is_disk_paused_ = false;
   std::uint64_t last_request_ = 0;
-  Number replied_ = 0;
-  std::string reply_kind_;
-  std::set<std::string> ids_;
+  std::string replied_;
+  Number joined_last_ = 0;
+  std::map<std::pair<std::string, std::string>, std::string> posted_;  // by room and ID
   std::map<core::SessionId, Numbers> sent_;
   std::map<core::SessionId, std::map<std::string, std::vector<std::string>>> people_;  // by room
 };

@@ -20,8 +20,8 @@ ask() { # ask QUESTION: yes unless the answer begins with n; no terminal means y
   case $answer in [nN]*) return 1 ;; *) return 0 ;; esac
 }
 
-# The beginning of a log's last line with text, without colors or a character that is cut in two. Of Ninja's lines, which
-# name what is done, only how far it is.
+# The beginning of a log's last line with text, without colors or a character that is cut in two.
+# Of Ninja's lines, which name what is done, only how far it is.
 last_words() { # last_words LOG
   tail -n 5 "$1" 2>/dev/null | LC_ALL=C sed $'s/\033\\[[0-9;?]*[A-Za-z]//g' | LC_ALL=C tr -d '\r\033' |
     LC_ALL=C grep -a '[^ ]' | tail -n 1 |

@@ -106,6 +106,7 @@ sets_of() {
     run)
       case " $* " in
         ' cmake '* | ' ctest '*) echo build unit ;;
+        ' cargo '*) echo rust ;;
         *'experiment.py '*) echo exercise etcd ;; # examples/recorder
         *build/release/*) echo build ;;
         *) echo exercise ;;

@@ -160,6 +160,16 @@ class GoingIn(ContainerMachine):
         self.assertRegex(self.inside(), r" linearize /tmp/\S+/history.jsonl $")
         self.assertEqual((self.docker_state / "copy").read_text(), "operations")
 
+    def test_a_compiled_node_from_elsewhere_is_copied_in_but_a_script_is_not(self):
+        node = self.root.parent / "node"
+        node.write_text("compiled")
+        for command in (["maelstrom", "test", "--bin"], ["sim", "echo", "--arg", "/tmp/node.log", "--wasm"]):
+            self.ok(*command, str(node))
+            self.assertRegex(self.inside(), rf" {' '.join(command)} /tmp/lab-\S+/node $")
+            self.assertEqual((self.docker_state / "copy").read_text(), "compiled")
+        node.write_text("#!/bin/sh")
+        self.assertIn("cannot see", self.lab("maelstrom", "test", "--bin", str(node)).stderr)
+
     def test_run_leaves_the_flags_of_its_command_alone(self):
         self.ok("run", "--yes", "program", "-y", "--container", "--help")
         self.assertTrue(self.inside().endswith(" run program -y --container --help "), self.inside())

@@ -23,8 +23,8 @@ is_path() { # is_path PREVIOUS_WORD WORD: a bare word may be a system's name, ev
 copy_in() { # copy_in FILE: sets $seen to the name of a copy, which lasts for this command
   copies=/tmp/lab-$$.files
   seen=$copies/${1##*/}
-  docker exec -i --user "$owner" "$container" bash -c 'mkdir -p "${0%/*}" && cat >"$0"' "$seen" <"$1" ||
-    fail "$1 could not be copied into the container." "Nothing was run."
+  docker exec -i --user "$owner" "$container" bash -c 'mkdir -p "${0%/*}" && cat >"$0" && chmod +x "$0"' \
+    "$seen" <"$1" || fail "$1 could not be copied into the container." "Nothing was run."
 }
 
 # The image's Go is too old for WebAssembly, so this machine's compiles the package, wherever it is.
@@ -39,11 +39,16 @@ compile_go() { # compile_go PACKAGE
 see_from_inside() { # see_from_inside COMMAND PREVIOUS_WORD WORD: sets $seen
   local path
   seen=$3
-  case "$1 $2" in 'sim --go' | 'replay --go') compile_go "$3"; return ;; esac
+  case "$1 $2" in
+    'sim --go' | 'replay --go') compile_go "$3"; return ;;
+    'sim --arg' | 'replay --arg') return ;; # a simulated program sees no real files
+  esac
   is_path "$2" "$3" && path=$(where_it_lies "$3") || return 0
   [ "$path" != "$LAB_ROOT${place#"$seen_at"}/$3" ] || return 0 # the same inside, so messages show it as it was typed
   case $path/ in "$LAB_ROOT"/*) seen=$seen_at${path#"$LAB_ROOT"} && return ;; esac
   case $1 in linearize | isolation) [ "$2" != --svg ] && [ -f "$path" ] && copy_in "$path" && return ;; esac
+  # A compiled program is complete by itself, but a script may need the files beside it.
+  case $2 in --bin | --wasm) [ -f "$path" ] && ! head -c 2 "$path" | grep -q '#!' && copy_in "$path" && return ;; esac
   fail "the container cannot see $3, which is outside this folder." \
     "Nothing was run. Use a path in $LAB_ROOT/my, which Git ignores."
 }

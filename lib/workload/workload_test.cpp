@@ -144,7 +144,7 @@ TEST(Workloads, AWrongTotalCitesTheAddThatExplainsIt) {
   EXPECT_EQ(found[0].operations, (std::vector<std::size_t>{2, 0}));
 }
 
-TEST(Workloads, ALogEndsWithSomeClientsLastCommit) {
+TEST(Workloads, OnlyALaterCommitMayReplaceAClientsLast) {
   const auto ending_at = [](const std::string& offset) {
     return history_of(
         {{"{'type':'commit_offsets','offsets':{'a':1}}", "{'type':'commit_offsets_ok'}"},
@@ -156,6 +156,8 @@ TEST(Workloads, ALogEndsWithSomeClientsLastCommit) {
   History history = ending_at("1");
   EXPECT_EQ(broken("kafka", history), "commits ");
   history.operations[0].client = "c2";
+  EXPECT_EQ(broken("kafka", history), "commits ");
+  history.operations[0].returned = history.operations[1].returned;  // now the two overlap
   EXPECT_EQ(broken("kafka", history), "");
   history = ending_at("1");
   history.faults = {

@@ -164,11 +164,14 @@ class LogChecker {
     }
   }
 
-  /// The least offset that a log may end with. A node may let any commit replace a higher one, so
-  /// this considers each client's last, and those that may have taken effect at any time.
-  Offset least_final_commit(const std::string& key) {
+  /// The least offset that a client may be told in the end, if `own` is its last commit. A node may
+  /// let a later commit replace a higher one, so this considers each client's last, unless that had
+  /// returned before `own` was called, and those that may have taken effect at any time.
+  Offset least_final_commit(const std::string& key, const Operation& own) {
     std::vector<std::size_t> candidates = logs_[key].untimed_commits;
-    for (const auto& [client, i] : logs_[key].last_commit) candidates.push_back(i);
+    for (const auto& [client, i] : logs_[key].last_commit) {
+      if (*operations_[i].returned >= own.called) candidates.push_back(i);
+    }
     Offset least = std::numeric_limits<Offset>::max();
     for (const std::size_t i : candidates) {
       least = std::min(least, operations_[i].request["offsets"][key].integer());
@@ -190,7 +193,8 @@ class LogChecker {
                log.commits.lower_bound(offset.integer() - 1) == log.commits.end()) {
       report("commits", i, returned + ", which is beyond every committed offset");
     } else if (list.is_final && own != log.last_commit.end() &&
-               (offset.is_null() || offset.integer() < least_final_commit(key))) {
+               (offset.is_null() ||
+                offset.integer() < least_final_commit(key, operations_[own->second]))) {
       const Json& committed = operations_[own->second].request["offsets"][key];
       report("commits", i, returned + ", although that client had committed " + committed.dump(),
              {own->second});

@@ -97,6 +97,12 @@ void declare_simulated(flags::Flags& flags, Options& options, Given& given) {
   flags.add("--go", options.go, "a Go package to build");
   flags.add("--wasm", options.wasm, "instead: a module that is built for wasip1");
   flags.add("--arg", options.command, "an argument for the program");
+  flags.add("--env", options.environment, "an environment variable for the program",
+            {"NAME=VALUE", [](const std::string& text) {
+               const bool is_valid = text.contains('=') && !text.starts_with('=');
+               return is_valid ? "" : excerpt(text) + " is not of the form NAME=VALUE";
+             }});
+  flags.add("--memory-limit", options.memory_mib, {32, 2048}, "MiB for each node");
   declare(flags, options, given);
   flags.add("--nemesis", given.nemesis, "none, or the faults to inject");
   flags.add("--max-messages", options.max_messages, {1, 100'000'000}, "in one run");

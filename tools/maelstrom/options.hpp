@@ -53,7 +53,9 @@ struct Options {
   std::string faults;        // as the workloads' setting of that name
   bool has_latency = false;  // otherwise each seed chooses, here and below
   bool has_key_count = false;
-  std::uint64_t max_messages = 0;  // in one run
+  std::uint64_t max_messages = 0;        // in one run
+  std::vector<std::string> environment;  // each is NAME=VALUE
+  std::uint32_t memory_mib = 256;        // of one node
 };
 
 /// `words` follow `test`. The error is an exit code, and its reason has been printed.

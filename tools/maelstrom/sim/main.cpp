@@ -6,12 +6,14 @@
 
 #include <algorithm>
 #include <array>
+#include <cstdio>
 #include <cstdlib>
 #include <filesystem>
 
 #include "child/asked.hpp"
 #include "core/digest.hpp"
 #include "generic/program.hpp"
+#include "node/fields.hpp"
 #include "nodes.hpp"
 #include "plans.hpp"
 #include "process/process.hpp"
@@ -62,6 +64,40 @@ fs::path folder_from(const char* variable) {
   return value;
 }
 
+/// Adds the table of goroutines to a run's first finding, and to its explanation.
+void show_stuck_nodes(sim::Program& program, SimulatedNodes& nodes) {
+  program.run = [&nodes, run = program.run](const sim::Plan& plan, sim::Transcript* transcript,
+                                            sim::Hashing hashing) {
+    auto result = run(plan, transcript, hashing);
+    if (!result || !result->violated()) return result;
+    for (const std::string& row : nodes.describe_stuck()) result->what += "\n" + row;
+    result->noted.front().what = result->what;
+    return result;
+  };
+  program.narrate = [&nodes, narrate = program.narrate](const sim::Plan& plan,
+                                                        const sim::Finding& finding) {
+    sim::Account account = narrate(plan, finding);
+    account.state = nodes.describe_stuck();
+    return account;
+  };
+}
+
+/// A seed can take seconds, so a failure is worth knowing before the campaign ends.
+void announce_failures(sim::Program& program) {
+  const int errors = ::dup(STDERR_FILENO);  // the stderr of a worker goes to a file
+  program.run = [errors, run = program.run](const sim::Plan& plan, sim::Transcript* transcript,
+                                            sim::Hashing hashing) {
+    auto result = run(plan, transcript, hashing);
+    if (!result || !result->violated()) return result;
+    const char* erase_progress = ::isatty(errors) == 1 ? "\r\033[K" : "";
+    const std::string what = result->what.substr(0, result->what.find('\n'));
+    const std::string line =
+        fmt::format("seed {} failed: {}: {}", plan.seed, result->checker, what);
+    ::dprintf(errors, "%s%s\n", erase_progress, excerpt(line, 96).c_str());
+    return result;
+  };
+}
+
 int simulate(const std::vector<std::string>& arguments) {
   if (arguments.size() < 3) throw Failure("name a command and a workload.");
   Words words = split(arguments);
@@ -76,7 +112,12 @@ int simulate(const std::vector<std::string>& arguments) {
     const std::vector<std::string> build{scripts / "build", options->go, options->wasm};
     if (const int status = lab::run_command(build, fs::current_path()); status != 0) return status;
   }
-  std::vector<std::string> command{"exec", scripts / "run", options->wasm};
+  std::vector<std::string> command{"exec",
+                                   "env",
+                                   fmt::format("LAB_MEMORY_MIB={}", options->memory_mib),
+                                   "LAB_ENVIRONMENT=" + lab::to_json(options->environment).dump(),
+                                   scripts / "run",
+                                   options->wasm};
   command.insert(command.end(), options->command.begin(), options->command.end());
   SimulatedNodes nodes(*options, WasmHost(command_of(command)));
 
@@ -89,12 +130,17 @@ int simulate(const std::vector<std::string>& arguments) {
     program.promises.push_back({name, sentence});
   }
   program.flags = command_of(words.ours);
+  show_stuck_nodes(program, nodes);
+  const auto has = [&](const char* flag) { return std::ranges::count(words.simulator, flag) > 0; };
+  if (arguments[1] == "sim" && !has("--first") && !has("--json") && !has("--plan")) {
+    announce_failures(program);
+  }
   sys::show_prints();
   // A budget is per request, so a run with fewer of them would break it all the more.
   const std::uint64_t events = options->budget.max_ms > 0 ? 0 : 150'000;
   constexpr std::uint64_t events_per_node = 120;  // take as long as starting Go's runtime
   sim::shrink_with_less_effort(events, events_per_node * options->nodes.size());
-  if (std::ranges::count(words.simulator, "--explain") > 0 && ::isatty(STDERR_FILENO) == 1) {
+  if (has("--explain") && ::isatty(STDERR_FILENO) == 1) {
     fmt::print(stderr, "Shrinking the run, which can take a minute.\n");
   }
   std::vector<char*> argv = lab::exec_words(words.simulator);

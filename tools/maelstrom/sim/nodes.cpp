@@ -72,6 +72,7 @@ SimulatedNodes::SimulatedNodes(const Options& options, WasmHost host)
 
 void SimulatedNodes::begin(std::uint64_t seed, std::function<Instant()> now) {
   run_ = RunState{std::move(now), Services(core::Prng(seed).fork(3))};
+  silent_.clear();
   for (const std::string& name : sim::node_names()) run_->nodes.push_back({name});
 }
 
@@ -124,6 +125,7 @@ void SimulatedNodes::handle(Node& node, const Json& event, Response& response) {
   if (node.awaited_setup > 0) {
     const Instant deadline(setup_timeout);
     if (run_->now() >= deadline) {
+      silent_.insert(node.name);
       throw Failure(fmt::format(
           "did not answer {} within {} s. Does it end each message with a line break, and flush "
           "its stdout?",
@@ -228,8 +230,20 @@ bool SimulatedNodes::are_behind(const workload::History& history) const {
 workload::Violations SimulatedNodes::judge(const workload::History& history) const {
   Run run;
   run.history = history;
+  // The checkers excuse some things during a fault, but a seed's slow messages are not a fault.
+  if (options_.faults == "none") run.history.faults.clear();
   run.is_cut_short = !history.is_complete;
   maelstrom::judge(options_, figures_of(history, options_.workload.result_errors), run);
+  const auto note_silence = [&](const workload::Operation& one) {
+    if (!one.returned && !one.is_excused) silent_.insert(one.node);
+  };
+  for (const workload::Operation& one : history.operations) {
+    if (one.is_final) note_silence(one);
+  }
+  for (const workload::Violation& violation : run.violations) {
+    if (!violation.promise.starts_with("availab") && violation.promise != "served") continue;
+    for (const std::size_t i : violation.operations) note_silence(history.operations[i]);
+  }
   return std::move(run.violations);
 }
 

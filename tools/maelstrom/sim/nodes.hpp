@@ -4,6 +4,7 @@
 
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -26,6 +27,9 @@ class SimulatedNodes final : public generic::Programs {
   bool are_ready() const override { return run_->ready == options_.nodes.size(); }
   bool are_behind(const workload::History& history) const override;
   workload::Violations judge(const workload::History& history) const override;
+
+  /// After a run: a table of where its nodes were stuck, or no rows if none seems to be.
+  std::vector<std::string> describe_stuck() { return host_.describe_stuck(silent_); }
 
  private:
   struct Node {
@@ -65,6 +69,7 @@ class SimulatedNodes final : public generic::Programs {
   const Options& options_;
   WasmHost host_;
   std::optional<RunState> run_;
+  mutable std::set<std::string> silent_;  // the nodes that have failed this run by not replying
 };
 
 }  // namespace maelstrom

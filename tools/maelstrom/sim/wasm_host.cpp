@@ -1,8 +1,11 @@
 #include "wasm_host.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <unistd.h>
 
+#include <algorithm>
+#include <array>
 #include <sstream>
 
 #include "child/prints.hpp"
@@ -11,18 +14,38 @@
 namespace maelstrom {
 namespace {
 
-constexpr std::chrono::seconds busy_limit{5};
+/// Longer than the limit in wasm/instance.ts, which can tell more about a loop.
+constexpr std::chrono::seconds busy_limit{7};
 constexpr std::chrono::seconds answer_limit{120};
 
-/// The program's functions in the stack that Node prints when it is interrupted.
-std::string stack_in(const std::string& printed) {
-  std::string stack;
+std::vector<std::string> rows_of(const Json& list) {
+  std::vector<std::string> rows;
+  for (const Json& row : list.items()) rows.push_back(row.text());
+  return rows;
+}
+
+/// The functions in the stack that Node prints when it is interrupted, without Go's runtime.
+std::vector<std::string> stack_in(const std::string& printed) {
+  constexpr std::array hidden{"runtime.", "internal_", "sync.", "sync_", "wasm_", "_rt0_"};
+  std::vector<std::string> rows;
   std::istringstream lines(printed);
   for (std::string line; std::getline(lines, line);) {
-    const std::size_t place = line.find(" (wasm://");
-    if (place != line.npos) stack += "\n" + line.substr(0, place);
+    const std::size_t end = line.find(" (wasm://");
+    if (end == line.npos) continue;
+    const std::size_t start = line.find_last_of(" $", end - 1) + 1;
+    const std::string name = line.substr(start, end - start);
+    if (std::ranges::none_of(hidden, [&](const char* one) { return name.starts_with(one); })) {
+      rows.push_back((rows.empty() ? "  running in " : "  called from ") + name);
+    }
   }
-  return stack;
+  return rows;
+}
+
+[[noreturn]] void stop_for_loop(const std::string& node, const std::vector<std::string>& rows) {
+  stop_simulation(fmt::format(
+      "{} is in a loop that never waits: it computed for over 5 s without a pause. The simulator "
+      "has one thread, which changes goroutines only when one of them blocks or sleeps.\n{}",
+      node, fmt::join(rows, "\n")));
 }
 
 }  // namespace
@@ -36,6 +59,10 @@ Json WasmHost::run(const std::string& node, Instant now, Duration wall, const st
                                wall.count(), input));
 }
 
+std::vector<std::string> WasmHost::describe_stuck(const std::set<std::string>& silent) {
+  return rows_of(ask("a node", fmt::format("goroutines {}", fmt::join(silent, ",")))["rows"]);
+}
+
 Json WasmHost::ask(const std::string& node, const std::string& line) {
   if (const pid_t self = ::getpid(); std::exchange(owner_, self) != self) {
     // A forked worker must neither use nor end its parent's process.
@@ -46,14 +73,12 @@ Json WasmHost::ask(const std::string& node, const std::string& line) {
   }
   const auto answer = process_->ask(line);
   if (!answer && answer.error().contains("endless loop")) {
-    stop_simulation(fmt::format(
-        "{} is in a loop that never waits: it computed for {} s without a pause. The simulator "
-        "has one thread, which changes goroutines only when one of them blocks or sleeps.{}",
-        node, busy_limit.count(), stack_in(child::take_prints())));
+    stop_for_loop(node, stack_in(child::take_prints()));
   }
   if (!answer) generic::give_up("the WebAssembly host " + answer.error());
   Json response = Json::parse(*answer).value_or(Json());
   if (!response["problem"].is_null()) stop_simulation(response["problem"].text());
+  if (!response["loop"].is_null()) stop_for_loop(node, rows_of(response["loop"]));
   return response;
 }
 

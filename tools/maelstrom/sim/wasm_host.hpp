@@ -5,7 +5,9 @@
 
 #include <cstdint>
 #include <memory>
+#include <set>
 #include <string>
+#include <vector>
 
 #include "child/process.hpp"
 #include "message.hpp"
@@ -22,6 +24,9 @@ class WasmHost {
   /// Runs the node until it waits. `input` is one line or empty. The result has the lines `out`,
   /// the `log`, and either why it has `ended` or when to `wake` it, if ever.
   Json run(const std::string& node, Instant now, Duration wall, const std::string& input);
+  /// Ends all instances, and returns a table of where their goroutines were. It covers the `silent`
+  /// nodes, and those that have crashed or look blocked. It is empty for other languages than Go.
+  std::vector<std::string> describe_stuck(const std::set<std::string>& silent);
 
  private:
   Json ask(const std::string& node, const std::string& line);

@@ -2,12 +2,16 @@
 //
 //   start NODE SEED                  makes a new instance
 //   run NODE NOW WALL [MESSAGE]      runs it until it waits, at these times in microseconds; see Report
+//   goroutines [NODE,...]            ends the run, and returns `rows` that show where nodes are stuck.
+//                                    The named nodes have left requests unanswered.
 //
-// A response with a `problem` ends the simulation.
-import { readFileSync, readSync, writeSync } from "node:fs";
-import { Instance, WASI } from "./instance.ts";
+// A response with a `problem`, or with the rows that describe a `loop`, ends the simulation.
+import { readSync, writeSync } from "node:fs";
+import { describeStacks, isSuspicious, type Stacks } from "./goroutines.ts";
+import { Instance } from "./instance.ts";
+import { load } from "./program.ts";
 
-const [file, ...programArguments] = process.argv.slice(2);
+const MAX_GOROUTINES = 3000;
 
 function* lines(): Generator<string> {
   const chunk = Buffer.alloc(1 << 16);
@@ -26,40 +30,44 @@ function respond(response: object): void {
   for (let written = 0; written < bytes.length; ) written += writeSync(1, bytes, written);
 }
 
-/** Returns the problem if there is one. */
-function load(): WebAssembly.Module | string {
-  if (!("Suspending" in WebAssembly)) return `--go and --wasm need Node 24 or newer, but this is ${process.version}.`;
-  const advice = "Build it with GOOS=wasip1 GOARCH=wasm, or for Rust's target wasm32-wasip1.";
-  try {
-    const module = new WebAssembly.Module(readFileSync(file));
-    const foreign = WebAssembly.Module.imports(module).find((one) => one.module !== WASI);
-    if (foreign) return `${file} imports ${foreign.module}.${foreign.name}, which is not part of wasip1. ${advice}`;
-    const exported = WebAssembly.Module.exports(module).map(({ name }) => name);
-    if (exported.includes("_start") && exported.includes("memory")) return module;
-    return `${file} is a library, not a program. ${advice}`;
-  } catch (error) {
-    if (!(error instanceof WebAssembly.CompileError)) throw error;
-    return `${file} is not a WebAssembly module. ${advice}`;
+/** Printing stacks is slow, so the nodes that are known to be at fault come first, and the rest may be left out. */
+async function describeStuckNodes(silent: string[]): Promise<string[]> {
+  const nodes = Object.keys(instances);
+  const faulty = nodes.filter((node) => instances[node].hasCrashed || silent.includes(node));
+  const stuck: Stacks[] = [];
+  let goroutines = 0;
+  for (const node of new Set([...faulty, ...nodes])) {
+    const stacks = await instances[node].stacks(node);
+    if (!stacks) continue;
+    if (faulty.includes(node) || stacks.goroutines.some(isSuspicious)) stuck.push(stacks);
+    goroutines += stacks.goroutines.length;
+    if (goroutines > MAX_GOROUTINES) return describeStacks(stuck.map((one) => ({ ...one, isIncomplete: true })));
   }
+  return describeStacks(stuck);
 }
 
-const module = load();
+const program = load(process.argv[2], process.argv.slice(3));
 let instances: Record<string, Instance> = {};
 for (const line of lines()) {
   const words = line.split(" ", 4);
   const [command, node, first, second] = words;
-  if (typeof module === "string") {
-    respond({ problem: module });
+  if (typeof program === "string") {
+    respond({ problem: program });
+  } else if (command === "goroutines") {
+    respond({ rows: await describeStuckNodes(node.split(",")) });
   } else if (command === "start") {
     if (node in instances) {
       for (const instance of Object.values(instances)) await instance.stop(); // a new run begins
       instances = {};
       globalThis.gc?.();
     }
-    instances[node] = new Instance(module, programArguments, Number(first));
+    instances[node] = new Instance(program, Number(first));
     respond({});
   } else {
     const report = await instances[node].run(BigInt(first), BigInt(second), line.slice(words.join(" ").length + 1));
-    respond(report.problem ? { problem: `${node} ${report.problem}` } : report);
+    const stacks = (report.problem || report.isLooping) && (await instances[node].stacks(node));
+    const rows = describeStacks(stacks ? [stacks] : []);
+    if (report.problem) respond({ problem: [`${node} ${report.problem}`, ...rows].join("\n") });
+    else respond(report.isLooping ? { loop: rows } : report);
   }
 }

@@ -1,9 +1,9 @@
 // One node: a program for wasip1, whose clocks, random numbers and input all come from the simulator.
 import { Files } from "./files.ts";
+import { parseGoroutines, type Stacks } from "./goroutines.ts";
 import { ERRNO, Memory } from "./memory.ts";
-import { causeOfEnd, Flood, Output } from "./output.ts";
-
-export const WASI = "wasi_snapshot_preview1";
+import { causeOfEnd, FLOOD, Output } from "./output.ts";
+import { type Program, WASI } from "./program.ts";
 
 /** JavaScript Promise Integration, which lets a call from WebAssembly wait. TypeScript's library lacks it. */
 const { Suspending, promising } = WebAssembly as unknown as {
@@ -11,11 +11,12 @@ const { Suspending, promising } = WebAssembly as unknown as {
   promising: (entry: WebAssembly.ExportValue) => () => Promise<void>;
 };
 
-/** Fewer collections make Go faster, and its limit makes it collect before the memory ends. */
-const ENVIRONMENT = ["HOME=/home", "TMPDIR=/tmp", "PWD=/", "GOGC=200", "GOMEMLIMIT=200MiB"];
+/** A step that computes for longer is a loop. sim/wasm_host.cpp interrupts the loops that never read the clock. */
+const BUSY_LIMIT_MS = 5000;
 /** Each reading of the clock takes this long, so that two differ and a loop that watches it ends. */
 const READING_NS = 20n;
 const WALL_CLOCK = 0;
+const ABSOLUTE_TIME = 1;
 const EVENT = { clock: 0, read: 1 };
 
 export interface Report {
@@ -26,11 +27,25 @@ export interface Report {
   wake?: number;
   ended?: string;
   problem?: string;
+  isLooping?: boolean;
 }
 
 class Exit extends Error {}
 
+function processorMs(): number {
+  const { user, system } = process.cpuUsage();
+  return (user + system) / 1000;
+}
+
+/** V8 has names for the functions on its stack, but no lines. */
+function causeOfTrap({ message, stack = "" }: Error): string {
+  const names: string[] = stack.match(/[^\s$]+(?= \(wasm:)/g) ?? [];
+  const repeated = names.find((name, index) => names.lastIndexOf(name) > index);
+  return `crashed (${message})${repeated ? ` in a recursion of ${repeated}` : ""}`;
+}
+
 export class Instance {
+  readonly #program: Program;
   readonly #exports: WebAssembly.Exports;
   readonly #memory = new Memory(() => this.#exports.memory as WebAssembly.Memory);
   readonly #files = new Files();
@@ -39,21 +54,24 @@ export class Instance {
   #input = Buffer.alloc(0);
   #nowNs = 0n;
   #wallAheadNs = 0n;
-  /** Go sleeps between this line and its exit. */
-  #fatalError = "";
+  #stepStart = { realMs: 0, processorMs: 0 };
+  /** Go treats a failed reading of the clock as a fatal error, and prints the stacks of all its goroutines. */
+  #mustCrash = false;
   #resume: (() => void) | undefined;
   #abort: ((reason: Exit) => void) | undefined;
   #running: Promise<void> | undefined;
   #finishStep: (report: Partial<Report>) => void = () => {};
 
-  constructor(module: WebAssembly.Module, programArguments: string[], seed: number) {
+  constructor(program: Program, seed: number) {
+    const { module, args, environment } = program;
+    this.#program = program;
     this.#random = seed;
     const missing = WebAssembly.Module.imports(module).map(({ name }) => [name, () => ERRNO.notImplemented]);
     const calls = {
       ...Object.fromEntries(missing),
       ...this.#files.calls(this.#memory),
-      ...this.#memory.listCalls("args", ["node", ...programArguments]),
-      ...this.#memory.listCalls("environ", ENVIRONMENT),
+      ...this.#memory.listCalls("args", ["node", ...args]),
+      ...this.#memory.listCalls("environ", environment),
       ...this.#calls(),
     };
     this.#exports = new WebAssembly.Instance(module, { [WASI]: calls }).exports;
@@ -64,15 +82,25 @@ export class Instance {
     if (nowUs * 1000n > this.#nowNs) this.#nowNs = nowUs * 1000n;
     this.#wallAheadNs = (wallUs - nowUs) * 1000n;
     if (message) this.#input = Buffer.concat([this.#input, Buffer.from(`${message}\n`)]);
-    const report = await new Promise<Partial<Report>>((resolve) => {
-      this.#finishStep = resolve;
-      if (this.#resume) this.#resume();
-      else this.#running = this.#start();
-    });
+    const report = await this.#step();
+    if (this.#output.volume > 1) return { out: [], log: "", problem: FLOOD };
     const log = this.#output.takeLog();
-    this.#fatalError ||= /^fatal error: .*\n/m.exec(log)?.[0] ?? "";
-    const ended = report.ended && causeOfEnd(report.ended, this.#fatalError + log);
-    return { ...report, out: this.#output.takeMessages(), log, ended };
+    const ended = report.ended && causeOfEnd(report.ended, this.#output.crashReport || log, this.#program);
+    return { ...report, out: this.#output.takeMessages(), log, ended, isLooping: this.#mustCrash };
+  }
+
+  get hasCrashed(): boolean {
+    return this.#output.crashReport !== "";
+  }
+
+  /** Makes a Go program crash, unless it already has. Other programs have no stacks to show. */
+  async stacks(node: string): Promise<Stacks | undefined> {
+    const { standardLibrary } = this.#program;
+    if (standardLibrary === undefined) return undefined;
+    this.#mustCrash = true;
+    if (this.#resume) await this.#step();
+    const goroutines = parseGoroutines(this.#output.crashReport, standardLibrary);
+    return this.hasCrashed ? { node, goroutines, isIncomplete: this.#output.isCrashReportFull } : undefined;
   }
 
   /** Unwinds the waiting program, because V8 never frees the memory of a suspended one. */
@@ -81,14 +109,29 @@ export class Instance {
     await this.#running;
   }
 
+  #step(): Promise<Partial<Report>> {
+    this.#stepStart = { realMs: performance.now(), processorMs: processorMs() };
+    return new Promise((resolve) => {
+      const resume = this.#resume;
+      this.#resume = undefined;
+      this.#finishStep = resolve;
+      if (resume) resume();
+      else this.#running = this.#start();
+    });
+  }
+
+  /** The real time is checked first because it is much cheaper to read. */
+  #isBusyForTooLong(): boolean {
+    const start = this.#stepStart;
+    return performance.now() - start.realMs > BUSY_LIMIT_MS && processorMs() - start.processorMs > BUSY_LIMIT_MS;
+  }
+
   async #start(): Promise<void> {
     try {
       await promising(this.#exports._start)();
       this.#finishStep({ ended: "exited with status 0" });
     } catch (error) {
-      if (error instanceof Flood) this.#finishStep({ problem: error.message });
-      else if (error instanceof Exit) this.#finishStep({ ended: error.message });
-      else this.#finishStep({ ended: `crashed (${(error as Error).message})` });
+      this.#finishStep({ ended: error instanceof Exit ? error.message : causeOfTrap(error as Error) });
     }
   }
 
@@ -105,6 +148,10 @@ export class Instance {
     const memory = this.#memory;
     return {
       clock_time_get: (clock: number, _precision: bigint, at: number) => {
+        if (this.#program.standardLibrary !== undefined && !this.hasCrashed) {
+          this.#mustCrash ||= this.#output.volume > 1 || this.#isBusyForTooLong();
+          if (this.#mustCrash) return ERRNO.notImplemented;
+        }
         this.#nowNs += READING_NS;
         memory.view.setBigUint64(at, clock === WALL_CLOCK ? this.#nowNs + this.#wallAheadNs : this.#nowNs, true);
         return ERRNO.ok;
@@ -120,6 +167,8 @@ export class Instance {
           this.#output.write(fd, bytes);
           total += bytes.length;
         }
+        // A flood may go on a little, so that Go reads its clock and shows where the loop is.
+        if (this.#output.volume > 2 || this.#output.isCrashReportFull) throw new Exit("crashed");
         return memory.put(at, total);
       },
       fd_read: new Suspending((fd, list, count, at) => this.#read(fd, list, count, at)),
@@ -153,17 +202,23 @@ export class Instance {
   /** A subscription has 48 bytes, and an event 32. Both begin with the same 8 bytes of the program's own. */
   async #poll(list: number, events: number, count: number, at: number): Promise<number> {
     const { view } = this.#memory;
+    const calledNs = this.#nowNs;
     const subscriptions = [];
-    let earliest: bigint | undefined;
     for (let start = list; start < list + 48 * count; start += 48) {
-      const type = view.getUint8(start + 8);
-      const due = type === EVENT.clock ? this.#nowNs + view.getBigUint64(start + 24, true) : 0n;
-      if (type === EVENT.clock && (earliest === undefined || due < earliest)) earliest = due;
-      subscriptions.push({ start, type, due });
+      subscriptions.push({ start, type: view.getUint8(start + 8) });
     }
-    const isReady = ({ type, due }: { type: number; due: bigint }) =>
-      type === EVENT.read ? this.#input.length > 0 : due <= this.#nowNs;
-    while (!subscriptions.some(isReady)) await this.#wait(earliest);
+    // This is computed again after each wait, because the wall clock may have jumped.
+    const dueNs = ({ start }: { start: number }) => {
+      const timeout = view.getBigUint64(start + 24, true);
+      if ((view.getUint16(start + 40, true) & ABSOLUTE_TIME) === 0) return calledNs + timeout;
+      return view.getUint32(start + 16, true) === WALL_CLOCK ? timeout - this.#wallAheadNs : timeout;
+    };
+    const isReady = (one: { start: number; type: number }) =>
+      one.type === EVENT.read ? this.#input.length > 0 : one.type !== EVENT.clock || dueNs(one) <= this.#nowNs;
+    const timers = subscriptions.filter(({ type }) => type === EVENT.clock);
+    while (!subscriptions.some(isReady) && !this.#mustCrash) {
+      await this.#wait(timers.map(dueNs).sort((a, b) => Number(a - b))[0]);
+    }
     const ready = subscriptions.filter(isReady);
     for (const [index, { start, type }] of ready.entries()) {
       const event = this.#memory.bytes(events + 32 * index, 32).fill(0);

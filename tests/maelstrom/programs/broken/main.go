@@ -8,6 +8,8 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"runtime"
+	"strings"
 	"time"
 
 	"programs/maelstrom"
@@ -50,6 +52,17 @@ func echo(m maelstrom.Message) error {
 		log.Fatal("no photo")
 	case "spins":
 		spin()
+	case "churns":
+		for {
+			json.Unmarshal(m.Body, &body)
+		}
+	case "leaks":
+		for {
+			go func() { time.Sleep(time.Hour) }()
+			runtime.Gosched()
+		}
+	case "never-replies":
+		return nil
 	case "hoards":
 		for {
 			kept = append(kept, make([]byte, 32<<20))
@@ -58,6 +71,12 @@ func echo(m maelstrom.Message) error {
 		for {
 			fmt.Println(`{"dest":"n0","body":{}}`)
 		}
+	case "resends":
+		for {
+			node.Send("n0", maelstrom.Body{"padding": strings.Repeat("x", 10_000)})
+		}
+	case "recurses":
+		return echo(maelstrom.Message{})
 	case "chatters":
 		return node.Send("n0", maelstrom.Body{"type": "echo"})
 	case "logs-to-stdout":
@@ -68,6 +87,8 @@ func echo(m maelstrom.Message) error {
 		return maelstrom.RPCError(11)
 	case "tells-the-time":
 		log.Print("wall ", time.Now().UnixMicro()%1e9)
+	case "tells-its-environment":
+		log.Print(os.Environ())
 	}
 	return node.Reply(m, maelstrom.Body{"type": "echo_ok", "echo": body["echo"]})
 }
@@ -75,6 +96,9 @@ func echo(m maelstrom.Message) error {
 func main() {
 	if os.Args[1] == "sleeps" {
 		time.Sleep(time.Hour)
+	}
+	if os.Args[1] == "deadlocks" {
+		make(chan int) <- 1
 	}
 	node.Handle("echo", echo)
 	node.Run()

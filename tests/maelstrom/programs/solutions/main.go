@@ -94,7 +94,11 @@ func apply(s *state, r request) body {
 		return body{"msgs": found}
 	case "commit_offsets":
 		for key, offset := range r.Offsets {
-			s.Commits[key] = max(s.Commits[key], offset)
+			if variant == "keeps-the-latest" {
+				s.Commits[key] = offset
+			} else if variant != "drops-commits" || node.ID() == "n0" {
+				s.Commits[key] = max(s.Commits[key], offset)
+			}
 		}
 	case "list_committed_offsets":
 		return body{"offsets": s.Commits}

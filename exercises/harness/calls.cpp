@@ -35,6 +35,10 @@ void call_process(const child::Options& process, sys::Host) {
   processes() = std::make_shared<child::CoreProcesses>(process, false);
 }
 
+void restart_process() {
+  if (processes()) own_process().start(true);
+}
+
 std::string exchange(const std::string& line) { return own_process().ask(line); }
 
 void reject_reply(const std::string& error, const std::string& line, const std::string& reply) {

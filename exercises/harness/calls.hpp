@@ -16,6 +16,10 @@ namespace exercise {
 /// Selects an answer that runs as a process.
 void call_process(const child::Options& process, sys::Host host);
 
+/// Replaces that process, so the next call finds nothing of the earlier ones in memory. It does
+/// nothing for a C++ answer.
+void restart_process();
+
 /// Sends a line to that process and returns its reply. Exits if there is none.
 std::string exchange(const std::string& line);
 [[noreturn]] void reject_reply(const std::string& error, const std::string& line,

@@ -1,9 +1,12 @@
-// Nodes of the store driven by hand, for the unit tests. Messages arrive at once, and what is
-// written is on the disk at once. Requests, replies and faults become the test's story.
+// Nodes of the store driven by hand, for the unit tests. Messages arrive at once, and a write is
+// durable at once unless its disk is stalled. Requests, replies and faults become the test's story.
 #pragma once
 
+#include <algorithm>
 #include <chrono>
 #include <cstdint>
+#include <functional>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -41,20 +44,31 @@ inline bool is_missing(const std::optional<Result>& result) {
 class Bench {
  public:
   /// Nodes 1, 2, 3, ...
-  explicit Bench(std::uint32_t nodes = 1) : nodes_(nodes) {
-    for (std::uint32_t id = 1; id <= nodes; ++id) config_.members.push_back({core::NodeId{id}, ""});
+  explicit Bench(std::uint32_t nodes = 1) : Bench(nodes, {}, 1s) {
     if (nodes > 1) exercise::tell("nodes 1 to " + std::to_string(nodes) + " start");
     for (std::uint32_t id = 1; id <= nodes; ++id) boot(id);
   }
 
   /// What this node answers; nothing while it waits for something.
   std::optional<Result> ask(const Command& command, std::uint32_t node = 1) {
-    exercise::tell(name_of(node) + " is asked to " + sentence_of(command));
-    answer_.reset();
+    tell(name_of(node) + " is asked to " + sentence_of(command));
     step(node, core::Request<Protocol>{core::SessionId{1}, {++last_request_}, command});
     settle();
-    exercise::tell("  -> " + replied());
-    return answer_;
+    tell("  -> " + reply_text(last_request_));
+    return reply_to(last_request_);
+  }
+
+  /// The same, but returns the request's number, for a reply that may come later.
+  std::uint64_t request(const Command& command, std::uint32_t node = 1) {
+    ask(command, node);
+    return last_request_;
+  }
+
+  /// About that request's reply so far. `expected` may leave out the version: "Written".
+  bool expect_reply(std::uint64_t request, const std::string& expected,
+                    std::string_view advice) const {
+    const std::string got = reply_text(request);
+    return exercise::expect((got + ",").starts_with(expected + ","), expected, got, advice);
   }
 
   /// Expects the write to be acknowledged, and returns its version.
@@ -74,8 +88,7 @@ class Bench {
     const std::optional<Result> result = ask(get, node);
     const Found* found = result ? std::get_if<Found>(&*result) : nullptr;
     const bool holds = found != nullptr && found->value.view() == value;
-    return expect(holds, "Found " + exercise::in_quotes(value), advice) ? found->version
-                                                                        : Version{};
+    return expect(holds, "Found " + shown(value), advice) ? found->version : Version{};
   }
 
   void misses(const Get& get, std::uint32_t node = 1, std::string_view advice = "") {
@@ -84,32 +97,64 @@ class Bench {
 
   /// About the last reply.
   bool expect(bool holds, std::string_view expected, std::string_view advice) const {
-    return exercise::expect(holds, expected, replied(), advice);
+    return exercise::expect(holds, expected, reply_text(last_request_), advice);
   }
 
   void kill(std::uint32_t node) {
-    exercise::tell(name_of(node) + " crashes");
+    tell(name_of(node) + " crashes");
     at(node).crash();
+    at(node).is_stalled = false;
   }
 
   /// What was on its disk is there again.
   void start(std::uint32_t node) {
-    exercise::tell(name_of(node) + " restarts");
+    tell(name_of(node) + " restarts");
     boot(node);
   }
 
   /// No message reaches it, and none of its own arrives; or they do again.
   void cut(std::uint32_t node, bool is_cut = true) {
-    exercise::tell(name_of(node) +
-                   (is_cut ? " is partitioned from the others" : " is reconnected"));
+    tell(name_of(node) + (is_cut ? " is partitioned from the others" : " is reconnected"));
     at(node).is_cut = is_cut;
   }
 
+  /// Its writes do not become durable until it resumes, and a crash loses them.
+  void stall_disk(std::uint32_t node = 1) {
+    tell("the disk of " + name_of(node) + " stalls, so nothing new becomes durable");
+    at(node).is_stalled = true;
+  }
+
+  void resume_disk(std::uint32_t node = 1) {
+    tell("the disk of " + name_of(node) + " catches up");
+    at(node).is_stalled = false;
+    settle();
+  }
+
+  void duplicate_messages() {
+    tell("from now on, every message arrives twice");
+    is_duplicating_ = true;
+  }
+
+  /// Delivers a message that the test has made up. It is not part of the story.
+  void inject(std::uint32_t from, std::uint32_t to, const Message& message) {
+    step(to, core::Receive<Protocol>{{from}, message, {}});
+    settle();
+  }
+
+  /// Keeps a long series of events out of the story, which has `summary` instead.
+  void summarize(const std::string& summary, const std::function<void()>& events) {
+    tell(summary);
+    const bool was_muted = std::exchange(is_muted_, true);
+    events();
+    is_muted_ = was_muted;
+  }
+
   void pass(core::Duration time) {
-    exercise::tell(std::to_string(time / 1ms) + " ms pass");
+    tell(std::to_string(time / 1ms) + " ms pass");
     for (const core::Instant end = now_.mono + time; now_.mono < end;) {
-      now_.mono += 10ms;
-      now_.wall += 10ms;
+      const core::Duration tick = std::min<core::Duration>(10ms, end - now_.mono);
+      now_.mono += tick;
+      now_.wall += tick;
       for (std::uint32_t id = 1; id <= nodes_.size(); ++id) {
         if (at(id).is_due(now_.mono)) step(id, core::Timeout{});
       }
@@ -117,9 +162,43 @@ class Bench {
     }
   }
 
+  static std::string dotted(const Version& version) {
+    return std::to_string(version.epoch) + "." + std::to_string(version.number);
+  }
+
+  /// A value in quotes, or its size if it is too long for a line.
+  static std::string shown(std::string_view value) {
+    if (value.size() <= 40) return exercise::in_quotes(value);
+    return "a value of " + std::to_string(value.size()) + " bytes";
+  }
+
+ protected:
+  /// Starts no node. `uptime` is what the monotonic clock shows.
+  Bench(std::uint32_t nodes, Config config, core::Duration uptime)
+      : config_(std::move(config)),
+        now_{core::Instant(uptime), core::UnixTime(1'700'000'000s)},
+        nodes_(nodes) {
+    for (std::uint32_t id = 1; id <= nodes; ++id) config_.members.push_back({core::NodeId{id}, ""});
+  }
+
+  void boot(std::uint32_t node) {
+    config_.self = core::NodeId{node};
+    step(node, at(node).start(config_, node));
+    settle();
+  }
+
+  void tell(const std::string& event) const {
+    if (!is_muted_) exercise::tell(event);
+  }
+
+  /// The messages that were sent to a node while it was not running.
+  std::vector<Message>& inbox_of(std::uint32_t node) { return at(node).inbox; }
+
  private:
   struct Node : sim::ScriptedHost<AnyStore> {
     bool is_cut = false;
+    bool is_stalled = false;
+    std::vector<Message> inbox;
   };
 
   struct Letter {
@@ -134,14 +213,10 @@ class Bench {
     return nodes_.size() == 1 ? "the node" : "node " + std::to_string(node);
   }
 
-  static std::string dotted(const Version& version) {
-    return std::to_string(version.epoch) + "." + std::to_string(version.number);
-  }
-
   std::string sentence_of(const Command& command) const {
     const Put* write = std::get_if<Put>(&command);
     std::string text = std::holds_alternative<Get>(command) ? "get " : "delete ";
-    if (write != nullptr) text = "put " + exercise::in_quotes(write->value.view()) + " under ";
+    if (write != nullptr) text = "put " + shown(write->value.view()) + " under ";
     std::visit(
         [&](const auto& one) {
           text += exercise::in_quotes(one.key);
@@ -152,59 +227,74 @@ class Bench {
     return text;
   }
 
-  std::string replied() const {
-    if (!answer_) return "no reply";
-    if (const auto* one = std::get_if<Written>(&*answer_)) {
-      return "Written, version " + dotted(one->version);
-    }
-    if (const auto* one = std::get_if<Found>(&*answer_)) {
-      return "Found " + exercise::in_quotes(one->value.view()) + ", version " +
-             dotted(one->version);
-    }
-    if (const auto* one = std::get_if<Refused>(&*answer_)) {
-      return "Refused (" + std::string(wire::name_of(one->reason)) + ")";
-    }
-    return is_missing(answer_) ? "Missing" : "Unknown";
+  std::optional<Result> reply_to(std::uint64_t request) const {
+    return replies_.contains(request) ? std::optional(replies_.at(request)) : std::nullopt;
   }
 
-  void boot(std::uint32_t node) {
-    config_.self = core::NodeId{node};
-    step(node, at(node).start(config_, node));
-    settle();
+  std::string reply_text(std::uint64_t request) const {
+    const std::optional<Result> reply = reply_to(request);
+    if (!reply) return "no reply";
+    if (const auto* one = std::get_if<Written>(&*reply)) {
+      return "Written, version " + dotted(one->version);
+    }
+    if (const auto* one = std::get_if<Found>(&*reply)) {
+      return "Found " + shown(one->value.view()) + ", version " + dotted(one->version);
+    }
+    if (const auto* one = std::get_if<Missing>(&*reply)) {
+      return "Missing, version " + dotted(one->version);
+    }
+    if (const auto* one = std::get_if<Refused>(&*reply)) {
+      return "Refused (" + std::string(wire::name_of(one->reason)) + ")";
+    }
+    return "Unknown";
   }
 
   void step(std::uint32_t node, const core::Input<Protocol>& input) {
     core::Ready<Protocol> ready = at(node).step(now_, input);
     exercise::tell_prints(name_of(node));
-    writers_.insert(writers_.end(), ready.writes.size(), node);
     for (core::Send<Protocol>& sent : ready.messages) {
       letters_.push_back({core::NodeId{node}, sent.to, std::move(sent.message)});
     }
     for (core::Reply<Protocol>& reply : ready.replies) {
-      if (reply.request.value == last_request_) answer_ = std::move(reply.result);
+      replies_[reply.request.value] = std::move(reply.result);
     }
   }
 
   void settle() {
-    while (!writers_.empty() || !letters_.empty()) {
-      for (const std::uint32_t node : std::exchange(writers_, {})) step(node, at(node).sync_one());
-      for (const Letter& letter : std::exchange(letters_, {})) deliver(letter);
+    while (sync_disks() || !letters_.empty()) {
+      for (const Letter& letter : std::exchange(letters_, {})) {
+        deliver(letter);
+        if (is_duplicating_) deliver(letter);
+      }
     }
   }
 
+  /// Returns whether any write became durable.
+  bool sync_disks() {
+    bool has_synced = false;
+    for (std::uint32_t id = 1; id <= nodes_.size(); ++id) {
+      if (at(id).is_stalled || at(id).unsynced.empty()) continue;
+      for (const core::Persisted& persisted : at(id).sync_all()) step(id, persisted);
+      has_synced = true;
+    }
+    return has_synced;
+  }
+
   void deliver(const Letter& letter) {
-    const Node& to = at(letter.to.value);
-    if (!to.core || to.is_cut || at(letter.from.value).is_cut) return;
+    Node& to = at(letter.to.value);
+    if (to.is_cut || at(letter.from.value).is_cut) return;
+    if (!to.core) return to.inbox.push_back(letter.message);
     step(letter.to.value, core::Receive<Protocol>{letter.from, letter.message, {}});
   }
 
   Config config_;
-  core::Now now_{core::Instant(1s), core::UnixTime(1'700'000'000s)};
+  core::Now now_;
   std::vector<Node> nodes_;
-  std::vector<std::uint32_t> writers_;  // the node of each write that is not durable yet
   std::vector<Letter> letters_;
   std::uint64_t last_request_ = 0;
-  std::optional<Result> answer_;
+  std::map<std::uint64_t, Result> replies_;
+  bool is_duplicating_ = false;
+  bool is_muted_ = false;
 };
 
 }  // namespace store

@@ -1,0 +1,100 @@
+// One node of a cluster of any size. The test plays the other nodes, so it decides which of their
+// messages arrive, when, and how often.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <variant>
+#include <vector>
+
+#include "bench.hpp"
+#include "core/overloaded.hpp"
+
+namespace store {
+
+class Solo : public Bench {
+ public:
+  /// The node's clock starts at 0.
+  Solo(std::uint32_t self, std::uint32_t nodes, const Config& config = {})
+      : Bench(nodes, config, 0s), self_(self) {
+    tell(name() + " of " + std::to_string(nodes) + " starts");
+    boot(self);
+  }
+
+  void receive(std::uint32_t from, const Message& message) {
+    tell(name() + " receives from node " + std::to_string(from) + ": " + text_of(message));
+    inject(from, self_, message);
+  }
+
+  void restart() {
+    kill(self_);
+    start(self_);
+  }
+
+  /// Removes and returns the messages of type M that the node has sent to `to`.
+  template <class M>
+  std::vector<M> take(std::uint32_t to) {
+    std::vector<M> taken;
+    std::erase_if(inbox_of(to), [&](const Message& message) {
+      const M* one = std::get_if<M>(&message);
+      if (one != nullptr) taken.push_back(*one);
+      return one != nullptr;
+    });
+    return taken;
+  }
+
+  /// Delivers a Replicate, and expects a Has in reply, or none.
+  bool expect_ack(bool is_expected, std::uint32_t leader, const Replicate& write,
+                  std::string_view advice) {
+    receive(leader, write);
+    return expect_sent(is_expected, leader, Has{write.number, write.entry.version, {}}, advice);
+  }
+
+  /// Has the node sent this message since the last call for its type?
+  template <class M>
+  bool expect_sent(bool is_expected, std::uint32_t to, const M& message, std::string_view advice) {
+    const std::vector<M> sent = take<M>(to);
+    const bool is_sent = std::ranges::count(sent, message) > 0;
+    const std::string sends =
+        name() + " sends node " + std::to_string(to) + ": " + text_of(message);
+    if (is_sent) tell(sends);
+    return exercise::expect(is_sent == is_expected, is_expected ? sends : "no such message",
+                            is_sent ? sends : "no such message", advice);
+  }
+
+  /// A leader is a node that accepts a write at level one.
+  bool expect_to_lead(bool leads, std::string_view advice) {
+    const bool has_accepted = is_written(ask(put("alps", "lake.jpg", Level::one), self_));
+    return expect(has_accepted == leads, leads ? "Written" : "Refused (no_leader)", advice);
+  }
+
+ private:
+  std::string name() const { return "node " + std::to_string(self_); }
+
+  static std::string text_of(const Message& message) {
+    const auto epoch = [](const auto& one) { return ", epoch " + std::to_string(one.epoch); };
+    return std::visit(core::Overloaded{
+                          [&](const Heartbeat& one) { return "Heartbeat" + epoch(one); },
+                          [&](const Stand& one) { return "Stand" + epoch(one); },
+                          [&](const Promised& one) { return "Promised" + epoch(one); },
+                          [&](const Replicate& one) {
+                            return "Replicate" + epoch(one) + ", " +
+                                   exercise::in_quotes(one.entry.key) + " version " +
+                                   dotted(one.entry.version);
+                          },
+                          [](const Has& one) { return "Has version " + dotted(one.version); },
+                          [](const auto&) { return std::string("another message"); },
+                      },
+                      message);
+  }
+
+  std::uint32_t self_;
+};
+
+/// The write of a photo with that version, from the leader of the version's epoch.
+inline Replicate replicated(const std::string& key, Version version) {
+  return {version.epoch, (version.epoch << 32) + version.number,
+          Entry{key, version, core::Bytes(Bench::dotted(version) + ".jpg")}};
+}
+
+}  // namespace store

@@ -2,6 +2,7 @@
 #include <gtest/gtest.h>
 
 #include "bench.hpp"
+#include "commits.hpp"
 
 namespace raft {
 
@@ -40,6 +41,27 @@ TEST(Commit, TakesWhatStandsBefore) {
   bench.change();
   expect_acknowledged(bench.has(4, 3), 0, "Two of five nodes have the entries.");
   expect_acknowledged(bench.has(5, 3), 2, "Committing entry 3 also commits those before it.");
+}
+
+using CommitRule = Commits;
+
+TEST_F(CommitRule, NeedsMoreThanHalfOfAnyNumberOfNodes) { commit_in_clusters_of_every_size(); }
+
+TEST_F(CommitRule, CoversOnlyWhatAMajorityHasOfALongLog) { commit_in_a_long_log(); }
+
+TEST_F(CommitRule, CountsReplicasOnlyForAnEntryOfTheCurrentTerm) {
+  for (const std::uint64_t inherited : {1U, 2U}) {
+    summarize("a new node 1 leads term 3. Its entry 1 is from term " + text_of(inherited), [&] {
+      replace_node();
+      append({{2}, 0, {0}, {entry(inherited, "a")}, 0});
+      elect();
+      write("b");
+    });
+    for (const std::uint32_t id : {2U, 3U}) receive(id, Appended{{3}, 1});
+    REQUIRE(next_heartbeat(2).leader_commit == 0,
+            "The leader committed entry 1, although no entry of its own term is on a majority.\n"
+            "Counting replicas does not show that an inherited entry is safe (Figure 8).");
+  }
 }
 
 }  // namespace raft

@@ -1,4 +1,5 @@
 // The scripted tests of each step, for a node in any language. Yours is node 1 of five.
+// limits_test.cpp continues each step's suite.
 //
 // Messages list their fields in order, with terms in braces:
 //   RequestVote    {term}, last_log_index, {last_log_term}
@@ -7,7 +8,7 @@
 #include <array>
 #include <set>
 
-#include "positions.hpp"
+#include "commits.hpp"
 
 namespace raft {
 namespace {
@@ -197,7 +198,7 @@ TEST_F(Step1, RejectedRequestsDoNotPostponeTheElection) {
 
 // ---- Step 2: AppendEntries on the follower ------------------------------------------------------
 
-using Step2 = Positions;
+using Step2 = Commits;
 
 TEST_F(Step2, AppendsAndAcknowledges) {
   REQUIRE(append({{1}, 0, {0}, {entry(1, "a"), entry(1, "b")}, 0}) == 2U,
@@ -308,7 +309,7 @@ TEST_F(Step2, StoresABatchInEveryPosition) {
 
 // ---- Step 3: nextIndex and matchIndex -----------------------------------------------------------
 
-using Step3 = Positions;
+using Step3 = Commits;
 
 TEST_F(Step3, OnlyALeaderAcceptsCommands) {
   REQUIRE(result<Refused>(write("a")), "A follower must not accept a client's command.");
@@ -378,7 +379,7 @@ TEST_F(Step3, AReelectedLeaderStartsWithNoAcknowledgments) {
 
 // ---- Step 4: commit -----------------------------------------------------------------------------
 
-using Step4 = Positions;
+using Step4 = Commits;
 
 TEST_F(Step4, CommitsOnceAMajorityHasTheEntry) {
   const Term term = elect();
@@ -494,7 +495,7 @@ TEST_F(Step4, IgnoresAcknowledgmentsFromAnEarlierTerm) {
 
 // ---- Step 5: persistence ------------------------------------------------------------------------
 
-using Step5 = Positions;
+using Step5 = Commits;
 
 TEST_F(Step5, RemembersItsTerm) {
   append({{3}, 0, {0}, {entry(1, "a")}, 0});

@@ -14,8 +14,9 @@ namespace raft {
 inline std::string text_of(Term term) { return std::to_string(term.value); }
 inline std::string text_of(std::uint64_t number) { return std::to_string(number); }
 
-/// The terms of the entries: "[t1 t1 t2]".
+/// The terms of the entries: "[t1 t1 t2]". Of a long log, only the size.
 inline std::string text_of(const std::vector<Entry>& entries) {
+  if (entries.size() > 20) return "[" + std::to_string(entries.size()) + " entries]";
   std::string text;
   for (const Entry& entry : entries) text += (text.empty() ? "t" : " t") + text_of(entry.term);
   return "[" + text + "]";

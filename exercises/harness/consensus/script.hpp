@@ -1,6 +1,6 @@
-// The fixture of the scripted tests. The core under test is node 1 of five; the test plays the
-// other four, the clients, the clock and the disk. It sees only the core's output, so it works for
-// any language and design.
+// The fixture of the scripted tests. The core under test is node 1, by default of five; the test
+// plays the others, the clients, the clock and the disk. It sees only the core's output, so it
+// works for any language and design.
 //
 // It tolerates the extensions of Ongaro's dissertation: the other nodes grant every pre-vote, two
 // of them keep answering a leader that checks its quorum, and a candidate asks again if the core
@@ -10,6 +10,7 @@
 #include <algorithm>
 #include <chrono>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <optional>
 #include <string>
@@ -38,8 +39,13 @@ namespace raft {
 
 class Script : public testing::Test {
  protected:
-  static constexpr int election_ms = 300;
-  static constexpr int heartbeat_ms = 50;
+  // A test that changes these must call replace_node() next.
+  std::uint32_t cluster_size = 5;
+  int election_ms = 300;
+  int heartbeat_ms = 50;
+  std::uint32_t max_entries = 2;  // in one message
+
+  std::uint32_t majority() const { return cluster_size / 2 + 1; }
 
   void SetUp() override { start(); }
 
@@ -54,8 +60,16 @@ class Script : public testing::Test {
     host_.disk = {};
     highest_term_ = {};
     now_ = {};
-    exercise::tell("-- a new node 1 with an empty disk --");
+    if (!is_muted_) exercise::tell("-- a new node 1 with an empty disk --");
     start();
+  }
+
+  /// Keeps a long series of events out of the story, which has `summary` instead.
+  void summarize(const std::string& summary, const std::function<void()>& events) {
+    tell(summary);
+    const bool was_muted = std::exchange(is_muted_, true);
+    events();
+    is_muted_ = was_muted;
   }
 
   void receive(std::uint32_t from, const Message& message) {
@@ -108,8 +122,7 @@ class Script : public testing::Test {
   /// Lets the core win its next election, and returns the term.
   Term elect() {
     const Term term = next_election().term;
-    receive(2, Voted{term, true});
-    receive(3, Voted{term, true});
+    for (std::uint32_t voter = 2; voter <= majority(); ++voter) receive(voter, Voted{term, true});
     return term;
   }
 
@@ -140,7 +153,7 @@ class Script : public testing::Test {
     return requests.empty() ? AppendEntries{} : requests.back();
   }
 
-  bool leads() { return next_heartbeat(5).term != Term{}; }
+  bool leads() { return next_heartbeat(cluster_size).term != Term{}; }
 
   // ---- The core as a follower -------------------------------------------------------------------
 
@@ -179,14 +192,28 @@ class Script : public testing::Test {
   /// Returns its log.
   std::vector<Entry> follow(std::uint32_t id, std::vector<Entry> log,
                             const std::vector<Entry>& wanted) {
+    const bool was_muted = is_muted_;
     for (int round = 0; round < 20 && writes_in(log) != wanted; ++round) {
       if (round == 5) tell("(further heartbeats to node " + text_of(id) + " are not shown)");
-      is_muted_ = round >= 5;
+      is_muted_ = was_muted || round >= 5;
       wait(heartbeat_ms);
       for (const AppendEntries& request : take<AppendEntries>(id)) receive(id, store(request, log));
     }
-    is_muted_ = false;
+    is_muted_ = was_muted;
     return log;
+  }
+
+  /// The reply of a follower with that log.
+  static Message store(const AppendEntries& request, std::vector<Entry>& log) {
+    Index index = request.prev_log_index;
+    if (index > log.size() || request.prev_log_term != (index > 0 ? log[index - 1].term : Term{})) {
+      return Mismatch{request.term, index, 0, {}};
+    }
+    for (const Entry& sent : request.entries) {
+      if (index < log.size() && log[index].term != sent.term) log.resize(index);
+      if (++index > log.size()) log.push_back(sent);
+    }
+    return Appended{request.term, index};
   }
 
   /// Without no-ops, which a leader may or may not append.
@@ -222,10 +249,10 @@ class Script : public testing::Test {
   void start() {
     Config config;
     config.self = {1};
-    for (std::uint32_t id = 1; id <= 5; ++id) config.members.push_back({{id}, "node"});
-    config.election_timeout_ms = election_ms;
-    config.heartbeat_ms = heartbeat_ms;
-    config.max_entries = 2;
+    for (std::uint32_t id = 1; id <= cluster_size; ++id) config.members.push_back({{id}, "node"});
+    config.election_timeout_ms = static_cast<std::uint32_t>(election_ms);
+    config.heartbeat_ms = static_cast<std::uint32_t>(heartbeat_ms);
+    config.max_entries = max_entries;
     sent_.clear();
     told_.clear();
     unanswered_.clear();
@@ -235,7 +262,7 @@ class Script : public testing::Test {
   }
 
   void grant_pre_votes() {
-    for (const std::uint32_t peer : {2U, 3U}) {
+    for (std::uint32_t peer = 2; peer <= majority(); ++peer) {
       for (const RequestPreVote& request : take<RequestPreVote>(peer)) {
         receive(peer, PreVoted{{request.term.value - 1}, request.term, true});
       }
@@ -250,19 +277,6 @@ class Script : public testing::Test {
       tell("node 1 receives from node " + text_of(peer) + ": " + message_text(reply));
       step(core::Receive<Protocol>{{peer}, reply});
     }
-  }
-
-  /// The reply of a follower with that log.
-  static Message store(const AppendEntries& request, std::vector<Entry>& log) {
-    Index index = request.prev_log_index;
-    if (index > log.size() || request.prev_log_term != (index > 0 ? log[index - 1].term : Term{})) {
-      return Mismatch{request.term, index, 0, {}};
-    }
-    for (const Entry& sent : request.entries) {
-      if (index < log.size() && log[index].term != sent.term) log.resize(index);
-      if (++index > log.size()) log.push_back(sent);
-    }
-    return Appended{request.term, index};
   }
 
   std::int64_t elapsed_ms() const { return now_.mono.time_since_epoch().count() / 1'000; }

@@ -106,4 +106,13 @@ TEST(Ballots, TwoHalvesNeverDecideDifferently) {
   }
 }
 
+TEST(Ballots, AMajorityWinsAgainstAnyNumberOfOtherValues) {
+  Count count{{}, 2'201};
+  for (int node = 1; node <= count.nodes; ++node) {
+    count.votes.push_back({node, node <= 1'100 ? std::to_string(node) + " kB" : "20 MB"});
+  }
+  tell("settled() gets 1,100 votes that all differ, 1,101 for \"20 MB\", and 2201 nodes");
+  expect_text(text_of(call(count).value), "\"20 MB\"", "That value has a majority.");
+}
+
 }  // namespace exercise

@@ -1,9 +1,10 @@
 """A Kafka consumer that adds every committed record to a total in PostgreSQL exactly once.
 
-Needs consumer.sql. Assumptions: src/caches/03-consumer-groups.md. Test your changes: ./lab recipe consumer FILE
+Needs consumer.sql. Explained in consumer.md. Test your changes: ./lab recipe consumer FILE
 """
 
 # ANCHOR: all
+import logging
 import re
 import sys
 import time
@@ -39,6 +40,7 @@ class Batch:
     start: int  # the offset that we last loaded or saved, since records' offsets have gaps
     end: int
     photos: list[str] = field(default_factory=list)
+    is_stopped: bool = False  # at a record that can't be counted
 
 
 def add(batches: dict[int, Batch], record: Message) -> None:
@@ -46,13 +48,17 @@ def add(batches: dict[int, Batch], record: Message) -> None:
     if (error and error.code() != KafkaError._PARTITION_EOF) or partition is None or offset is None:
         raise KafkaException(error)
     batch = batches[partition]
+    if batch.is_stopped:
+        return
     batch.end = offset  # passes any commit markers and aborted records
     if not error:
         photo = (record.value() or b"").decode(errors="replace")
-        if not PHOTO.fullmatch(photo):
-            raise ValueError(f"can't count offset {offset} of partition {partition}")
-        batch.photos.append(photo)
-        batch.end += 1
+        if PHOTO.fullmatch(photo):
+            batch.photos.append(photo)
+            batch.end += 1
+        else:
+            logging.error("can't count offset %d, so partition %d has stopped", offset, partition)
+            batch.is_stopped = True
 
 
 def consume(postgres_url: str, kafka_servers: str, topic: str) -> None:
@@ -79,25 +85,34 @@ def consume(postgres_url: str, kafka_servers: str, topic: str) -> None:
         return TopicPartition(topic, partition, offset)
 
     def on_assign(_consumer: Consumer, assigned: list[TopicPartition]) -> None:
+        consumer.resume(assigned)  # a pause outlasts a rebalance
         consumer.assign([saved_position(one.partition) for one in assigned])
 
     def save(partition: int, batch: Batch) -> None:
         if db.execute(COUNT, {"topic": topic, "partition": partition, **vars(batch)}).rowcount:
-            batches[partition] = Batch(batch.end, batch.end)
-        else:  # another consumer has moved the offset
+            batches[partition] = Batch(batch.end, batch.end, is_stopped=batch.is_stopped)
+            if batch.is_stopped:
+                consumer.pause([TopicPartition(topic, partition)])
+        else:  # another consumer has moved the offset, or an operator has
+            consumer.resume([TopicPartition(topic, partition)])
             consumer.seek(saved_position(partition))
 
     with closing(consumer):
         consumer.subscribe([topic], on_assign=on_assign, on_revoke=lambda *_: batches.clear())
+        next_report = 0.0
         while True:
             deadline = time.monotonic() + 0.2
             try:
                 while time.monotonic() < deadline and (record := consumer.poll(0.1)) is not None:
                     add(batches, record)
-            finally:  # the records before a bad one count too
+            finally:  # the records before an error count too
                 for partition, batch in list(batches.items()):
-                    if batch.end > batch.start:
+                    if batch.end > batch.start or batch.is_stopped:
                         save(partition, batch)
+            if batches and time.monotonic() > next_report:  # only for lag monitoring
+                saved = [TopicPartition(topic, one, batch.start) for one, batch in batches.items()]
+                consumer.commit(offsets=saved, asynchronous=True)
+                next_report = time.monotonic() + 1
 
 
 if __name__ == "__main__":

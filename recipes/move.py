@@ -1,9 +1,11 @@
-"""Moves tables that are in use to another PostgreSQL server: move.py start|switch|cancel SOURCE TARGET
+"""Moves tables that are in use to another PostgreSQL server: move.py STEP SOURCE TARGET
 
-Needs move.sql. Assumptions: src/moving/03-cut-over.md. Test your changes: ./lab recipe move FILE
+Needs move.sql. Explained in move.md. Test your changes: ./lab recipe move FILE
 """
 
 # ANCHOR: all
+import logging
+import signal
 import sys
 import time
 from collections.abc import Iterator
@@ -27,6 +29,23 @@ TAKE_OVER = """SELECT pg_terminate_backend(pid) FROM pg_locks JOIN pg_database A
                WHERE locktype = 'advisory' AND (classid, objid) = (7301, 7301)
                  AND datname = current_database();
                SELECT pg_advisory_lock(7301, 7301)"""
+NO_TIMEOUTS = """SELECT set_config(name, '0', false) FROM pg_settings WHERE name IN (
+                   'statement_timeout', 'transaction_timeout', 'idle_session_timeout',
+                   'idle_in_transaction_session_timeout')"""
+SNAPSHOT = "BEGIN ISOLATION LEVEL REPEATABLE READ; SET LOCAL lock_timeout = 0; SELECT 1"
+OWNER_IS_LOCKED_OUT = """SELECT true FROM move.tables JOIN pg_class ON oid = name
+                         WHERE NOT has_table_privilege(relowner, oid, 'SELECT')"""
+REPLICA_TRIGGER = """SELECT tgname FROM pg_trigger
+                     WHERE tgrelid IN (TABLE move.tables) AND tgenabled IN ('A', 'R')"""
+STATUS = f"""
+SELECT CASE WHEN move.is_closed() THEN 'closed' ELSE 'open' END
+UNION ALL SELECT pg_size_pretty(pg_current_wal_lsn() - confirmed_flush_lsn) || ' of log to send' {SLOT}
+UNION ALL SELECT srrelid::regclass || CASE WHEN srsubstate = 'r' THEN ' copied'
+                 ELSE ' not copied yet' || coalesce(' (' || tuples_processed || ' rows)', '') END
+  FROM pg_subscription_rel LEFT JOIN pg_stat_progress_copy ON relid = srrelid AND command = 'COPY FROM'
+  WHERE srsubid = ({SUBSCRIPTION})
+UNION ALL SELECT sync_error_count + apply_error_count || ' errors' FROM pg_stat_subscription_stats
+  WHERE subid = ({SUBSCRIPTION})"""
 
 
 class Refused(Exception):
@@ -44,9 +63,17 @@ def ask(db: Connection, query: str, *parameters: object) -> Any:
 
 
 @contextmanager
-def connect(url: str) -> Iterator[Connection]:
+def session(url: str) -> Iterator[Connection]:
     with psycopg.connect(url, autocommit=True) as db:
+        db.execute(NO_TIMEOUTS)
         db.execute("SET lock_timeout = '2s'; SET synchronous_commit = on")
+        db.execute("SET deadlock_timeout = '100ms'")  # also how soon autovacuum yields its lock
+        yield db
+
+
+@contextmanager
+def connect(url: str) -> Iterator[Connection]:
+    with session(url) as db:
         db.execute(TAKE_OVER)  # disconnects an earlier run, which may be only paused
         yield db
 
@@ -58,6 +85,24 @@ def drain(source: Connection) -> None:
     while not ask(source, f"SELECT confirmed_flush_lsn >= %s {SLOT}", latest):
         require(time.monotonic() < deadline, "the target is behind: see its log")
         time.sleep(0.05)
+
+
+def verify(source: Connection, target: Connection, source_url: str) -> None:
+    """Holds writes up for a moment to get equal snapshots, and compares those while the site runs."""
+    with session(source_url) as reader:
+        drain(source)  # catch up first, so that the pause is short
+        with source.transaction():
+            # If this process freezes, the server ends the pause.
+            source.execute(f"SET LOCAL idle_in_transaction_session_timeout = '{DRAIN_S + 2}s'")
+            source.execute(f"LOCK TABLE {ask(source, TABLES)} IN SHARE MODE")
+            drain(reader)
+            reader.execute(SNAPSHOT)
+            target.execute(SNAPSHOT)
+        logging.info("Comparing all rows, while the source stays open ...")
+        old, new = (db.execute(CHECKSUMS).fetchall() for db in (reader, target))
+        target.execute("COMMIT")
+    differing = [f"{a[0]} ({a[1]} and {b[1]} rows)" for a, b in zip(old, new, strict=True) if a != b]
+    require(not differing, f"the tables differ: {', '.join(differing)}. Run start to copy them again")
 
 
 def wait_for_readers(source: Connection) -> None:
@@ -95,38 +140,55 @@ def start(source_url: str, target_url: str) -> None:
         with target.transaction():
             was_closed = ask(target, CLOSED)
             target.execute("CALL move.close()")
-            require(was_closed or not ask(target, "SELECT sum(rows) FROM move.checksums()"),
-                    "the target is open and has rows")
+            has_rows = any(ask(target, f"SELECT true FROM {name} LIMIT 1")
+                           for (name,) in target.execute("TABLE move.tables"))
+            require(was_closed or not has_rows, "the target is open and has rows")
+            # From version 16 on, changes are applied as the table's owner, unless we ask otherwise.
+            as_superuser = ask(target, OWNER_IS_LOCKED_OUT)
+            trigger = as_superuser and ask(target, REPLICA_TRIGGER)
+            require(not trigger, f"the target's trigger {trigger} would run as a superuser")
         unlink(source, target)
         unlink(target, source)
         target.execute(f"SET LOCAL session_replication_role = replica; TRUNCATE {tables}")
         source.execute(f"CREATE PUBLICATION move FOR TABLE {tables}")
-        subscribe = sql.SQL("CREATE SUBSCRIPTION move CONNECTION {} PUBLICATION move")
-        target.execute(subscribe.format(source_url))
+        options = "WITH (run_as_owner)" if as_superuser and target.info.server_version >= 160000 else ""
+        subscribe = sql.SQL("CREATE SUBSCRIPTION move CONNECTION {} PUBLICATION move {}")
+        target.execute(subscribe.format(source_url, sql.SQL(options)))
+        logging.info("The copy has begun. Run status until every table is copied, and then switch.")
 
 
 # ANCHOR: switch
+def cut_over(source: Connection, target: Connection) -> None:
+    drain(source)  # catch up, so that the gap is short
+    with target.transaction():  # once this commits, only a move leads back
+        try:
+            source.execute("CALL move.close()")
+            wait_for_readers(source)
+            drain(source)
+            copy_sequences(source, target)
+            target.execute("CALL move.open()")
+        except BaseException:
+            reopen(source)  # safe, since the target won't commit
+            raise
+# ANCHOR_END: switch
+
+
+def reopen(source: Connection) -> None:
+    if ask(source, CLOSED):
+        source.execute("CALL move.open()")
+
+
 def switch(source_url: str, target_url: str) -> None:
     with connect(source_url) as source, connect(target_url) as target:
         require(not ask(source, SUBSCRIPTION), "the move goes the other way")
         if ask(target, CLOSED):
             require(ask(target, COPIED), "the initial copy has not finished")
-            drain(source)  # catch up first, so that the gap is short
-            with target.transaction():  # once this commits, only a move leads back
-                source.execute("CALL move.close()")
-                try:
-                    wait_for_readers(source)
-                    drain(source)
-                    old, new = (db.execute(CHECKSUMS).fetchall() for db in (source, target))
-                    require(old == new, f"the tables differ: {old} and {new}")
-                    copy_sequences(source, target)
-                    target.execute("CALL move.open()")
-                except BaseException:
-                    source.execute("CALL move.open()")  # safe, since the target won't commit
-                    raise
+            reopen(source)  # an earlier switch may have died in the gap
+            verify(source, target, source_url)
+            cut_over(source, target)
         require(ask(source, CLOSED), "no move has been started")
         unlink(source, target)
-# ANCHOR_END: switch
+        logging.info("The target is in use. Run finish when you no longer need a way back.")
 
 
 def cancel(source_url: str, target_url: str) -> None:
@@ -139,14 +201,43 @@ def cancel(source_url: str, target_url: str) -> None:
         unlink(source, target)
 
 
+def finish(source_url: str, target_url: str) -> None:
+    """Removes move.sql from both servers. The closed one keeps its rows, and stays closed."""
+    with connect(source_url) as source, connect(target_url) as target:
+        require(not ask(source, SUBSCRIPTION) and not ask(target, SUBSCRIPTION),
+                "a move is in progress: run switch or cancel first")
+        unlink(source, target)
+        for db in (source, target):
+            if ask(db, "SELECT to_regnamespace('move')"):
+                db.execute("CALL move.uninstall()")
+
+
+def status(source_url: str, target_url: str) -> None:
+    """Changes nothing, so it can run beside another step."""
+    for name, url in (("source", source_url), ("target", target_url)):
+        try:
+            with psycopg.connect(url, connect_timeout=5) as db:
+                print(f"{name}:", ", ".join(fact for (fact,) in db.execute(STATUS)))
+        except psycopg.errors.InvalidSchemaName:
+            print(f"{name}: move.sql is not installed")
+        except psycopg.Error as error:
+            print(f"{name}: unknown, because", str(error).partition("\n")[0])
+
+
 if __name__ == "__main__":
-    steps = {"start": start, "switch": switch, "cancel": cancel}
+    steps = {step.__name__: step for step in (start, status, switch, cancel, finish)}
     if len(sys.argv) != 4 or sys.argv[1] not in steps:
-        sys.exit("usage: move.py start|switch|cancel SOURCE_URL TARGET_URL")
+        sys.exit(f"usage: move.py {'|'.join(steps)} SOURCE_URL TARGET_URL")
+    logging.basicConfig(level=logging.INFO, format="%(message)s")
+    for ending in (signal.SIGHUP, signal.SIGTERM):  # like Ctrl-C, so that switch reopens the source
+        signal.signal(ending, signal.default_int_handler)
     try:
         steps[sys.argv[1]](*sys.argv[2:])
-        print(f"{sys.argv[1]}: done")
-    except (Refused, psycopg.Error) as error:
-        sys.exit(f"{error}\nIt is safe to repeat this step, or to run cancel. "
-                 "If an earlier switch was interrupted, both servers may be closed until you do.")
+    except (Refused, psycopg.Error, KeyboardInterrupt) as error:
+        logging.error("%s stopped: %s", sys.argv[1], str(error) or "interrupted")
+        logging.error("It is safe to repeat this step, or to run cancel.")
+        sys.exit(1)
+    finally:
+        if sys.argv[1] != "status":
+            status(*sys.argv[2:])
 # ANCHOR_END: all

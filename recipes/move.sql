@@ -3,7 +3,8 @@
 CREATE SCHEMA move;
 CREATE VIEW move.tables AS SELECT unnest(ARRAY['photos', 'captions']::regclass[]) AS name;
 
-CREATE FUNCTION move.reject() RETURNS trigger LANGUAGE plpgsql AS $$
+-- Outside the schema, so that dropping the schema doesn't reopen the old server.
+CREATE OR REPLACE FUNCTION public.reject_closed() RETURNS trigger LANGUAGE plpgsql AS $$
 BEGIN
   RAISE insufficient_privilege USING MESSAGE = TG_TABLE_NAME || ' is closed on this server';
 END $$;
@@ -14,22 +15,39 @@ BEGIN
   FOR t IN SELECT name FROM move.tables LOOP EXECUTE format(command, t); END LOOP;
 END $$;
 
-CREATE PROCEDURE move.close() LANGUAGE sql AS $$
+-- Opening replaces the trigger, because DROP TRIGGER would wait for readers,
+-- and somebody's ENABLE TRIGGER ALL would undo DISABLE TRIGGER.
+CREATE PROCEDURE move.set_trigger(condition text) LANGUAGE sql AS $$
   CALL move.for_each_table('CREATE OR REPLACE TRIGGER closed
-    BEFORE INSERT OR UPDATE OR DELETE OR TRUNCATE ON %s EXECUTE FUNCTION move.reject()');
+    BEFORE INSERT OR UPDATE OR DELETE OR TRUNCATE ON %s '
+    || condition || ' EXECUTE FUNCTION public.reject_closed()');
+$$;
+
+CREATE PROCEDURE move.close() LANGUAGE sql AS $$
+  CALL move.set_trigger('');
   CALL move.for_each_table('REVOKE SELECT ON %s FROM web');
 $$;
 
--- DROP TRIGGER would wait for readers.
 CREATE PROCEDURE move.open() LANGUAGE sql AS $$
-  CALL move.for_each_table('ALTER TABLE %s DISABLE TRIGGER closed');
+  CALL move.set_trigger('WHEN (false)');
   CALL move.for_each_table('GRANT SELECT ON %s TO web');
 $$;
 
 CREATE FUNCTION move.is_closed() RETURNS boolean RETURN (
-  SELECT bool_and(EXISTS (SELECT FROM pg_trigger
-                          WHERE tgrelid = name AND tgname = 'closed' AND tgenabled <> 'D'))
+  SELECT bool_and(EXISTS (SELECT FROM pg_trigger WHERE tgrelid = name AND tgname = 'closed'
+                          AND tgenabled <> 'D' AND tgqual IS NULL))
   FROM move.tables);
+
+CREATE PROCEDURE move.uninstall() LANGUAGE plpgsql AS $$
+BEGIN
+  IF NOT move.is_closed() THEN
+    CALL move.for_each_table('DROP TRIGGER IF EXISTS closed ON %s');
+  END IF;
+  DROP SCHEMA move CASCADE;
+  IF NOT EXISTS (SELECT FROM pg_trigger WHERE tgfoid = 'public.reject_closed'::regproc) THEN
+    DROP FUNCTION public.reject_closed;
+  END IF;
+END $$;
 
 CREATE VIEW move.readers AS
 SELECT pid, virtualtransaction FROM pg_locks JOIN pg_stat_activity USING (pid)

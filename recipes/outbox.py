@@ -1,6 +1,6 @@
 """An outbox and its relay: every committed event reaches Kafka, first copies in order for each key.
 
-Needs outbox.sql. Assumptions: src/transactions/01-outbox.md. Test your changes: ./lab recipe outbox FILE
+Needs outbox.sql. Explained in outbox.md. Test your changes: ./lab recipe outbox FILE
 """
 
 # ANCHOR: all
@@ -13,7 +13,8 @@ import psycopg
 from confluent_kafka import KafkaError, KafkaException, Message, Producer
 
 RETRY_S = 5  # an entry that isn't acknowledged by then is sent again
-MAX_IN_FLIGHT = 200  # for each topic, or a backlog would time out in the client's queue
+KEYS_PER_ROUND = 500  # in each topic
+MAX_IN_FLIGHT = 500  # for each topic, or a backlog would time out in the client's queue
 
 
 # ANCHOR: add
@@ -26,38 +27,51 @@ def add(db: psycopg.Connection, topic: str, key: str, event: str) -> None:
 # ANCHOR_END: add
 
 
-# ANCHOR: claim
-CLAIM = """
-UPDATE outbox AS entry SET due = CASE
-  WHEN id = outbox_head(topic, key) THEN now() + make_interval(secs => %(retry_s)s)
-  -- Park it. The lock makes the head's deletion come later, and so wake the next entry.
-  WHEN EXISTS (SELECT FROM outbox WHERE id = outbox_head(entry.topic, entry.key)
-               FOR KEY SHARE SKIP LOCKED) THEN 'infinity'
-  ELSE now() + interval '0.1 s' END
-WHERE id = ANY (ARRAY(
-  SELECT id FROM outbox WHERE due <= now() AND topic <> ALL (%(busy_topics)s)
-  ORDER BY due, id LIMIT 100
-  FOR UPDATE SKIP LOCKED))
-RETURNING id, id = outbox_head(topic, key) AS is_head
+# Each step of these two queries jumps through the index to the next topic, or the next key.
+TOPICS = """
+WITH RECURSIVE topics AS (
+  SELECT max(topic) AS name FROM outbox
+  UNION ALL
+  SELECT (SELECT max(topic) FROM outbox WHERE topic < name) FROM topics WHERE name IS NOT NULL)
+SELECT name FROM topics WHERE name IS NOT NULL
 """
-# ANCHOR_END: claim
-
+HEADS = """
+WITH RECURSIVE heads AS (
+  (SELECT key, id FROM outbox WHERE topic = %(topic)s AND key >= %(start)s
+   ORDER BY key, id LIMIT 1)
+  UNION ALL
+  SELECT next.* FROM heads, LATERAL (
+    SELECT key, id FROM outbox WHERE topic = %(topic)s AND key > heads.key
+    ORDER BY key, id LIMIT 1) AS next)
+SELECT key, id FROM heads LIMIT %(limit)s
+"""
+# For a plain list of 500 IDs, PostgreSQL would rather read a table of 50,000 entries than use its index.
+LISTED = "id = ANY (ARRAY(SELECT unnest(%s::bigint[])))"
 # The claim returns no events: a frozen relay that left a long reply unread would keep its locks.
-LOAD = "SELECT id, message_id, topic, key, event FROM outbox WHERE id = ANY (%s)"
+CLAIM = f"""
+UPDATE outbox SET due = now() + make_interval(secs => %s) WHERE id = ANY (ARRAY(
+  SELECT id FROM outbox WHERE {LISTED} AND due <= now() FOR UPDATE SKIP LOCKED))
+RETURNING id
+"""
+LOAD = f"SELECT id, message_id::text, key, event FROM outbox WHERE {LISTED}"
+DELETE = f"DELETE FROM outbox WHERE {LISTED}"
 
 
 def relay(postgres_url: str, kafka_servers: str) -> None:
     """Run any number of these, under a supervisor that restarts them when they exit."""
-    db = psycopg.connect(postgres_url, autocommit=True)
+    # A prepared statement would keep a plan for an empty table, and fail behind some poolers.
+    db = psycopg.connect(postgres_url, autocommit=True, prepare_threshold=None)
     producer = Producer({
         "bootstrap.servers": kafka_servers,
         "acks": "all",
         "message.timeout.ms": RETRY_S * 1000,
-        "batch.num.messages": 1,  # Kafka rejects a whole batch for one bad record
+        "batch.size": 8192,  # a larger event travels alone, since Kafka rejects whole batches
+        "linger.ms": 1,
         "partitioner": "murmur2",  # as in the Java client
     })
     in_flight: Counter[str] = Counter()
     acknowledged: list[int] = []
+    bookmarks: dict[str, str] = {}  # the key at which each topic's next round starts
 
     def on_delivery(entry: int, topic: str, error: KafkaError | None, _: Message) -> None:
         in_flight[topic] -= 1
@@ -66,21 +80,33 @@ def relay(postgres_url: str, kafka_servers: str) -> None:
         else:
             acknowledged.append(entry)
 
-    while True:
-        busy = [topic for topic, count in in_flight.items() if count >= MAX_IN_FLIGHT]
-        claimed = db.execute(CLAIM, {"retry_s": RETRY_S, "busy_topics": busy}).fetchall()
-        heads = [row[0] for row in claimed if row[1]]
-        for entry, message_id, topic, key, event in db.execute(LOAD, [heads]):
+    def claim_heads(topic: str) -> list[int]:
+        place = {"topic": topic, "start": bookmarks.pop(topic, ""), "limit": KEYS_PER_ROUND}
+        heads = db.execute(HEADS, place).fetchall()
+        if len(heads) == KEYS_PER_ROUND:
+            bookmarks[topic] = heads[-1][0]
+        claimed = db.execute(CLAIM, [RETRY_S, [entry for _, entry in heads]]).fetchall()
+        return [row[0] for row in claimed]
+
+    def send(topic: str, entries: list[int]) -> None:
+        for entry, message_id, key, event in db.execute(LOAD, [entries]).fetchall():
             try:
-                producer.produce(topic, key=key, value=event, headers={"id": str(message_id)},
+                producer.produce(topic, key=key, value=event, headers={"id": message_id},
                                  on_delivery=partial(on_delivery, entry, topic))
                 in_flight[topic] += 1
             except (KafkaException, BufferError) as error:
                 logging.warning("outbox entry %d was not sent: %s", entry, error)
-        producer.poll(0 if claimed else 0.1)  # never waits for one particular entry
+
+    # ANCHOR: loop
+    while True:
+        for (topic,) in db.execute(TOPICS).fetchall():
+            if in_flight[topic] < MAX_IN_FLIGHT:
+                send(topic, claim_heads(topic))
+        producer.poll(0.1)  # waits for any reply, never for one particular entry
         if acknowledged:
-            db.execute("DELETE FROM outbox WHERE id = ANY (%s)", [acknowledged])
+            db.execute(DELETE, [acknowledged])
             acknowledged.clear()
+    # ANCHOR_END: loop
 
 
 if __name__ == "__main__":

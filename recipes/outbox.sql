@@ -6,24 +6,7 @@ CREATE TABLE outbox (
   key        text NOT NULL,
   event      text NOT NULL,
   created    timestamptz NOT NULL DEFAULT now(),  -- for your alert
-  due        timestamptz NOT NULL DEFAULT now()
+  due        timestamptz NOT NULL DEFAULT now()  -- until then, a relay has claimed it
 );
 CREATE INDEX ON outbox (topic, key, id);
-CREATE INDEX ON outbox (due, id);
 -- ANCHOR_END: table
-
--- ANCHOR: functions
--- A key's oldest entry. With "=", PostgreSQL may search another key's backlog for it.
-CREATE FUNCTION outbox_head(text, text) RETURNS bigint STABLE RETURN (
-  SELECT CASE WHEN (topic, key) = ($1, $2) THEN id END FROM outbox
-  WHERE (topic, key) >= ($1, $2) ORDER BY topic, key, id LIMIT 1);
-
-CREATE FUNCTION outbox_wake() RETURNS trigger LANGUAGE plpgsql AS $$
-BEGIN
-  UPDATE outbox SET due = now()
-  WHERE id = ANY (ARRAY(SELECT outbox_head(topic, key) FROM deleted GROUP BY topic, key));
-  RETURN NULL;
-END $$;
-CREATE TRIGGER wake AFTER DELETE ON outbox REFERENCING OLD TABLE AS deleted
-  EXECUTE FUNCTION outbox_wake();
--- ANCHOR_END: functions

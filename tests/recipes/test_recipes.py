@@ -10,10 +10,11 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
 sys.path += [str(ROOT / "tools/postgres"), str(ROOT / "tools/recipe")]
+from attack_move import GATE_DDL, Site  # noqa: E402
 from attacks import OBVIOUS_TIMEOUT_S, RECIPES, TIMEOUT_S, attacks_on, sql_for  # noqa: E402
-from safeguards import SAFEGUARDS  # noqa: E402
+from safeguards import NEEDS_POSTGRESQL_16, SAFEGUARDS  # noqa: E402
 from servers import Servers  # noqa: E402
-from trial import attempt  # noqa: E402
+from trial import Trial, attempt  # noqa: E402
 
 COMMAND = ROOT / "tools/recipe/recipe"
 cleanup = ExitStack()
@@ -46,6 +47,8 @@ class Attacked:
         for name, (present, removed, attack, words) in SAFEGUARDS[self.recipe].items():
             with self.subTest(name):
                 self.assertEqual((python + sql).count(present), 1)
+                if name in NEEDS_POSTGRESQL_16 and servers.postgres.version < "PostgreSQL 16":
+                    continue
                 file.write_text(python.replace(present, removed))
                 self.assert_fails(file, sql.replace(present, removed), attack, words)
 
@@ -65,6 +68,42 @@ class Consumer(Attacked, unittest.TestCase):
 class Move(Attacked, unittest.TestCase):
     recipe, obvious_failure = "move", ("failing-copy", "has 1 of 1001 rows")
 
+    def setUp(self):
+        self.file = RECIPES / "move.py"
+        self.trial = Trial(self.enterContext(ExitStack()), servers, self.file, sql_for("move", self.file), TIMEOUT_S)
+
+    def step(self, site, name, exit_status=0):
+        done = subprocess.run([sys.executable, self.file, name, *site.forward], capture_output=True, text=True)
+        self.assertEqual(done.returncode, exit_status, done.stderr)
+        return done.stdout
+
+    def test_the_steps_report_progress_and_finish_leaves_only_the_old_tables_closed(self):
+        site = Site(self.trial)
+        site.new.sql("ALTER TABLE captions ADD CONSTRAINT obstacle CHECK (caption <> '500')")
+        self.assertRegex(self.step(site, "start"), r"source: open, .* of log.*\ntarget: closed, .*captions not copied")
+        self.trial.eventually(lambda: " 0 errors" not in self.step(site, "status"), "no error was shown")
+        self.assertIn("source: open", self.step(site, "switch", exit_status=1))
+        site.new.sql("ALTER TABLE captions DROP CONSTRAINT obstacle")
+        self.trial.eventually(lambda: "not copied" not in self.step(site, "status"), "the copy did not finish")
+        self.assertEqual(self.step(site, "switch"), "source: closed\ntarget: open\n")
+        for _ in range(2):
+            self.assertEqual(self.step(site, "finish").count("not installed"), 2)
+        site.expect_one_server_with_everything(site.new)
+        self.assertEqual(site.new.sql("SELECT FROM pg_trigger WHERE tgname = 'closed' "
+                                      "UNION SELECT FROM pg_proc WHERE proname = 'reject_closed'"), [])
+
+    def test_a_hangup_in_the_gap_reopens_the_source(self):
+        site = Site(self.trial)
+        site.start()
+        site.new.sql(GATE_DDL)
+        site.new.hold("script")
+        urls = [url + "?application_name=script" for url in site.forward]
+        with subprocess.Popen([sys.executable, self.file, "switch", *urls], stderr=subprocess.DEVNULL,
+                              stdout=subprocess.DEVNULL) as script:
+            self.trial.eventually(lambda: site.new.passes(), "the gap did not begin")
+            script.send_signal(signal.SIGHUP)
+        site.expect_one_server_with_everything(site.old)
+
 
 def run(*arguments):
     done = subprocess.run([COMMAND, *arguments], capture_output=True, text=True, check=False)
@@ -79,7 +118,8 @@ class Command(unittest.TestCase):
 
     def test_it_shows_the_obvious_version_and_then_the_recipe(self):
         status, output = run("cache", "--attack", "late-fill")
-        self.assertRegex(output, r"(?s)obvious/cache.py\n +late-fill +FAILED: stale.*/cache.py\n +late-fill +ok")
+        self.assertRegex(output, r"(?s)obvious/cache.py\n.*expect failures.*FAILED: stale.*/cache.py\n +late-fill +ok")
+        self.assertEqual(output.count("(Ann selects the old caption"), 2)
         self.assertEqual(status, 0)
 
     def test_a_readers_file_decides_the_exit_status(self):

@@ -2,12 +2,15 @@
 
 import itertools
 import random
+import socket
 import time
 from contextlib import suppress
 from functools import partial
+from queue import SimpleQueue
+from threading import Event, Thread
 
 from redis import RedisError
-from trial import Database, Trial, Worker, expect, within
+from trial import CallFailed, Database, Trial, Worker, expect, within
 
 SERVERS = ("postgres", "redis")
 NAMES = ("Captions",)
@@ -21,9 +24,44 @@ END $$;
 CREATE TRIGGER record AFTER INSERT OR UPDATE ON captions FOR EACH ROW EXECUTE FUNCTION record();
 CREATE CONSTRAINT TRIGGER gate AFTER UPDATE ON captions INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION gate_trigger();
 ALTER TABLE captions ENABLE ROW LEVEL SECURITY;
-CREATE POLICY gate ON captions USING (CASE WHEN current_query() ~* '^\\s*select' THEN (SELECT gate()) ELSE true END);
+CREATE POLICY gate ON captions USING (CASE WHEN EXISTS (
+  SELECT FROM pg_locks WHERE pid = pg_backend_pid() AND relation = 'captions'::regclass AND mode = 'RowExclusiveLock'
+) THEN true ELSE (SELECT gate()) END);
 GRANT ALL ON captions, history, history_version_seq TO web;
 """
+
+
+class Network:
+    """Stands between a worker and the trial's Redis. It can go down, or keep one request back."""
+
+    def __init__(self, trial: Trial) -> None:
+        self.trial, self.redis, self.is_down, self.delays = trial, trial.servers.redis, Event(), Event()
+        self.delayed: SimpleQueue[tuple[socket.socket, bytes]] = SimpleQueue()
+        self.listener = trial.cleanup.enter_context(socket.create_server(("127.0.0.1", 0)))
+        trial.cleanup.callback(self.listener.shutdown, socket.SHUT_RDWR)
+        self.url = f"{self.redis.url.rpartition(':')[0]}:{self.listener.getsockname()[1]}"
+        Thread(target=self.accept, daemon=True).start()
+
+    def accept(self) -> None:
+        with suppress(OSError):
+            while client := self.listener.accept()[0]:
+                server = self.trial.cleanup.enter_context(socket.create_connection(("127.0.0.1", self.redis.port)))
+                for ends in ((client, server), (server, client)):
+                    Thread(target=self.forward, args=ends, daemon=True).start()
+
+    def forward(self, sender: socket.socket, receiver: socket.socket) -> None:
+        with suppress(OSError), sender:
+            while (data := sender.recv(65536)) and not self.is_down.is_set():
+                if self.delays.is_set():
+                    self.delays.clear()
+                    self.delayed.put((receiver, data))
+                    break
+                receiver.sendall(data)
+            sender.shutdown(socket.SHUT_RDWR)
+
+    def worker(self, db: Database, name: str) -> Worker:
+        """Its address turns retries on, as many applications' settings do."""
+        return self.trial.worker(name, constructor=("Captions", db.web_url, self.url + "?retry_on_timeout=true"))
 
 
 def site(trial: Trial, *names: str) -> tuple[Database, list[Worker]]:
@@ -90,6 +128,60 @@ def dead_holder(trial: Trial) -> None:
     expect(bob.call("read", 1) == "old", "a read returned the wrong caption")
 
 
+def failed_select(trial: Trial) -> None:
+    """Ann's select loses its connection. Bob must not have to wait until her lease expires."""
+    db, (ann, bob) = site(trial, "ann", "bob")
+    read = db.begin_held(ann, "read", 1)
+    cache = trial.servers.redis.client
+    for key in cache.keys():
+        cache.persist(key)
+    db.disconnect("ann")
+    db.release("ann")
+    with suppress(CallFailed):
+        trial.result(read)
+    expect(bob.call("read", 1) == "old", "a read returned the wrong caption")
+
+
+def redis_down(trial: Trial) -> None:
+    """Pat loses Redis while he writes. A few of his reads may use the database, but not 16 at once."""
+    db, (ann,) = site(trial, "ann")
+    pat = (network := Network(trial)).worker(db, "pat")
+    pat.call("read", 1)
+    write = db.begin_held(pat, "write", 1, "new")
+    network.is_down.set()
+    db.release("pat")
+    with suppress(CallFailed):
+        trial.result(write)
+    if not write.exception():
+        expect_new(ann.call("read", 1))
+    expect_new(pat.call("read", 1))
+    db.sql("INSERT INTO captions SELECT generate_series(2, 17), 'old'")
+    db.hold("pat")
+    before, reads = db.passes(), [pat.begin("read", photo) for photo in range(2, 18)]
+    trial.eventually(lambda: db.passes() - before + sum(read.done() for read in reads) >= 16, "the reads piled up")
+    expect(db.passes() - before < 16, "without Redis, all 16 reads went to the database at once")
+
+
+def late_duplicate(trial: Trial) -> None:
+    """Ann's connection breaks while she asks for a lease. That request reaches Redis after Pat's write."""
+    db, (pat,) = site(trial, "pat")
+    ann = (network := Network(trial)).worker(db, "ann")
+    ann.call("read", 2)
+    network.delays.set()
+    db.hold("ann")
+    read = ann.begin("read", 1)
+    trial.eventually(lambda: read.done() or db.is_waiting("ann"), "read made no progress")
+    pat.call("write", 1, "new")
+    keys = (cache := trial.servers.redis.client).dbsize()
+    expect(not network.delayed.empty(), "read did not ask Redis")
+    server, request = network.delayed.get()
+    server.sendall(request)
+    within(1, lambda: cache.dbsize() > keys)
+    db.release("ann")
+    trial.eventually(read.done, "read made no progress")
+    expect_new(pat.call("read", 1))
+
+
 def dead_writer(trial: Trial) -> None:
     """Pat's web server dies between its commit and its invalidation."""
     db, (ann, pat) = site(trial, "ann", "pat")
@@ -146,6 +238,7 @@ def full_cache(trial: Trial) -> None:
 
 
 def random_faults(trial: Trial, seed: int) -> None:
+    """Web servers, Redis and PostgreSQL are killed and paused at random, during reads and writes."""
     db, workers = site(trial, "ann", "pat", "bob")
     numbers = itertools.count()
     writes: list[tuple[float, str]] = []  # when each was acknowledged
@@ -172,4 +265,5 @@ def random_faults(trial: Trial, seed: int) -> None:
         expect(versions[caption] >= latest, f"stale read: version {versions[caption]}, after {latest} was acknowledged")
 
 
-ATTACKS = (late_fill, slow_commit, stampede, dead_holder, dead_writer, old_snapshot, odd_captions, full_cache)
+ATTACKS = (late_fill, slow_commit, stampede, dead_holder, failed_select, redis_down, late_duplicate, dead_writer,
+           old_snapshot, odd_captions, full_cache)

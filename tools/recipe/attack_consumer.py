@@ -6,7 +6,7 @@ from collections import Counter
 from collections.abc import Sequence
 from contextlib import suppress
 
-from confluent_kafka import OFFSET_END, KafkaException, Producer, TopicPartition
+from confluent_kafka import OFFSET_END, Consumer, KafkaException, Producer, TopicPartition
 from server import TIMEOUT_S
 from servers import complete
 from trial import Database, Trial, Worker, expect, within
@@ -184,7 +184,31 @@ def bad_records(trial: Trial) -> None:
     club.expect_exact_totals()
 
 
+def stopped_partition(trial: Trial) -> None:
+    """One of two partitions has a bad record. The other must go on, and Kafka must show where the first one is."""
+    club = Club(trial, partitions=2)
+    for value in ("owl", None, "owl"):
+        club.producer.produce(club.topic, value=value, partition=0)
+    club.view()
+    club.consumer("first")
+    club.wait_until_saved(1, "the saved offset did not stop at the bad record")
+    club.producer.produce(club.topic, value="wren", partition=1)
+    trial.eventually(lambda: club.totals()["wren"], "the healthy partition was not counted")
+    expect(not trial.errors(), "the bad record ended the consumer, which interrupts the whole group")
+    monitor = Consumer(club.kafka.settings(group_id=f"count-{club.topic}", enable_auto_commit=False))
+    trial.cleanup.callback(monitor.close)
+    both = [TopicPartition(club.topic, 0), TopicPartition(club.topic, 1)]
+    trial.eventually(lambda: [one.offset for one in monitor.committed(both, TIMEOUT_S)] == [1, 1],
+                     "the group's offsets at Kafka did not match the saved ones")
+    monitor.subscribe([club.topic])  # joins and leaves, which causes two rebalances
+    trial.eventually(lambda: monitor.poll(0.1) is not None or monitor.assignment(), "the group did not rebalance")
+    club.db.sql("UPDATE offsets SET next_offset = 2 WHERE partition = 0")
+    monitor.unsubscribe()
+    trial.eventually(lambda: monitor.poll(0) is None and club.totals()["owl"] == 2, "the partition did not resume")
+
+
 def random_faults(trial: Trial, seed: int) -> None:
+    """Two consumers, Kafka and PostgreSQL are killed and paused at random, while views are logged or aborted."""
     club, dice = Club(trial, partitions=3), random.Random(seed)
     consumers = [club.consumer("first"), club.consumer("second")]
     aborting = transactional_producer(club)
@@ -204,4 +228,4 @@ def random_faults(trial: Trial, seed: int) -> None:
     club.expect_exact_totals()
 
 
-ATTACKS = (crashes, late_zombie, early_zombie, aborted_views, expired_views, bad_records)
+ATTACKS = (crashes, late_zombie, early_zombie, aborted_views, expired_views, bad_records, stopped_partition)

@@ -32,10 +32,11 @@ INSERT = "INSERT INTO captions (caption) VALUES (%s)"
 class Site:
     """An application that writes to whichever server lets it, and a mover."""
 
-    def __init__(self, trial: Trial) -> None:
+    def __init__(self, trial: Trial, owner: str = "lab") -> None:
         self.trial = trial
-        self.old = Database(trial, trial.servers.postgres, TABLES + ROWS + ";" + trial.sql)
-        self.new = Database(trial, trial.servers.second_postgres, TABLES + trial.sql)
+        tables = f"{TABLES} ALTER TABLE photos OWNER TO {owner}; ALTER TABLE captions OWNER TO {owner};"
+        self.old = Database(trial, trial.servers.postgres, tables + ROWS + ";" + trial.sql)
+        self.new = Database(trial, trial.servers.second_postgres, tables + trial.sql)
         self.forward, self.backward = (self.old.url, self.new.url), (self.new.url, self.old.url)
         self.mover = trial.worker("mover")
         self.acknowledged = {str(n) for n in range(1, 1001)}
@@ -68,6 +69,36 @@ class Site:
     def tries(self, step: str, *urls: str) -> bool:
         return self.succeeds(self.mover.begin(step, *urls))
 
+    def kill_held_switch(self) -> None:
+        self.new.begin_held(self.mover, "switch", *self.forward)
+        self.mover.crash_and_restart()
+        self.new.disconnect("mover")
+        self.new.release("mover")
+
+    def applier(self) -> int:
+        """The process that applies changes on the new server."""
+        pids = self.new.sql("SELECT pid FROM pg_stat_subscription WHERE pid IS NOT NULL AND relid IS NULL")
+        expect(pids, "the subscription ended before the new server was in use")
+        return int(pids[0][0])
+
+    def open_writer(self) -> psycopg.Connection:
+        """Any attempt to stop the old server's writes has to wait for this transaction."""
+        writer = self.old.connect(self.old.web_url)
+        writer.execute("BEGIN; INSERT INTO captions (caption) VALUES ('slow')")
+        return writer
+
+    def stops_writes_before(self, switch: Future[Any], seconds: float) -> bool:
+        """Needs an open writer."""
+        return within(seconds, lambda: switch.done() or self.old.is_waiting("mover")) and not switch.done()
+
+    def expect_closed(self, db: Database) -> None:
+        web = db.connect(db.web_url)
+        for statement in ("SELECT FROM captions", "UPDATE captions SET caption = ''", "DELETE FROM captions",
+                          "TRUNCATE captions"):
+            with suppress(InsufficientPrivilege):
+                web.execute(statement)
+                raise Violation(f"a server that is not in use accepts {statement.split()[0]}")
+
     def expect_one_server_with_everything(self, expected: Database | None = None) -> None:
         serving = [db for db in (self.old, self.new) if self.write(db)]
         expect(len(serving) == 1, f"{len(serving)} servers accept writes")
@@ -80,11 +111,13 @@ def failing_copy(trial: Trial) -> None:
     """The initial copy keeps failing, because one row breaks a constraint on the new server."""
     site = Site(trial)
     site.new.sql("ALTER TABLE captions ADD CHECK (caption <> '500')")
-    site.old.sql(GATE_DDL)
     site.mover.call("start", *site.forward)
-    site.tries("switch", *site.forward)
+    with site.open_writer():
+        switch = site.mover.begin("switch", *site.forward)
+        has_stopped_writes = site.stops_writes_before(switch, trial.timeout_s)
+    site.succeeds(switch)
     site.expect_one_server_with_everything(site.old)
-    expect(not site.old.passes(), "the site was closed for a switch that could not succeed")
+    expect(not has_stopped_writes, "the site was closed for a switch that could not succeed")
     site.mover.call("cancel", *site.forward)
     site.expect_one_server_with_everything(site.old)
     expect(not site.old.sql("SELECT FROM pg_replication_slots WHERE slot_name = 'move'"), "the slot was left behind")
@@ -112,9 +145,70 @@ def there_and_back(trial: Trial) -> None:
         site.mover.call("switch", source.url, target.url)
         site.write(source, INSERT.replace("captions", "short_captions"))
         site.expect_one_server_with_everything(target)
-        with suppress(InsufficientPrivilege):
-            source.connect(source.web_url).execute("SELECT FROM captions")
-            raise Violation("the server that was left still serves reads")
+        site.expect_closed(source)
+
+
+def owned_tables(trial: Trial) -> None:
+    """The application's role owns the tables. Its changes must arrive, but its triggers must not run as a superuser."""
+    site = Site(trial, owner="web")
+    site.new.sql("CREATE FUNCTION audit() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN IF current_user = 'lab' THEN "
+                 "PERFORM public.gate(); END IF; RETURN NEW; END $$; CREATE TRIGGER audit BEFORE INSERT ON photos "
+                 "FOR EACH ROW EXECUTE FUNCTION audit(); ALTER TABLE photos ENABLE ALWAYS TRIGGER audit")
+    with suppress(CallFailed):
+        site.start()
+        site.mover.call("cancel", *site.forward)
+    expect(not site.new.passes(), "the application's trigger ran as a superuser")
+    site.new.sql("DROP TRIGGER audit ON photos")
+    site.start()
+    site.old.sql("UPDATE captions SET photo = 1 WHERE id = 7")
+    trial.eventually(lambda: site.new.sql("SELECT FROM captions WHERE photo = 1"), "an update did not arrive")
+    site.expect_closed(site.new)
+    site.mover.call("switch", *site.forward)
+    site.expect_one_server_with_everything(site.new)
+
+
+def slow_comparison(trial: Trial) -> None:
+    """A switch dies in the gap. The next needs longer to read the copy than the timeouts allow. The site must be up."""
+    site = Site(trial)
+    site.start()
+    site.new.sql(GATE_DDL)
+    site.kill_held_switch()
+    timeouts = "?options=-c%20statement_timeout%3D1000%20-c%20idle_in_transaction_session_timeout%3D1000"
+    with site.new.connect() as lock, lock.transaction():
+        lock.execute("SAVEPOINT start; LOCK TABLE photos")
+        switch = site.mover.begin("switch", *(url + timeouts for url in site.forward))
+        trial.eventually(lambda: switch.done() or site.new.is_waiting("mover"), "the next switch made no progress")
+        expect(trial.result(trial.threads.submit(site.write, site.old)), "the site is closed while the copy is read")
+        site.old.sql(GATE_DDL)
+        time.sleep(1.2)
+        with stopped(site.applier()):
+            lock.execute("ROLLBACK TO start")
+            expect(not within(1, site.old.passes), "the site was closed while the copy was behind")
+    trial.result(switch)
+    site.expect_one_server_with_everything(site.new)
+
+
+def steady_writes(trial: Trial) -> None:
+    """The copy is always a few writes behind. The comparison must not take that for damage."""
+    site = Site(trial)
+    site.start()
+    site.new.sql("CREATE FUNCTION slow() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN PERFORM pg_sleep(0.2); "
+                 "RETURN NEW; END $$; CREATE TRIGGER slow BEFORE INSERT ON captions FOR EACH ROW "
+                 "EXECUTE FUNCTION slow(); ALTER TABLE captions ENABLE REPLICA TRIGGER slow")
+    copied = "SELECT count(*) FROM captions"
+    with trial.load(lambda: site.new.sql(copied)[0][0] + 3 > len(site.acknowledged) and site.write(site.old)):
+        site.mover.call("switch", *site.forward)
+    site.expect_one_server_with_everything(site.new)
+
+
+def leftovers(trial: Trial) -> None:
+    """After the move, a bulk load enables all triggers on the new server, and somebody tidies up the old one."""
+    site = Site(trial)
+    site.start()
+    site.mover.call("switch", *site.forward)
+    site.new.sql("ALTER TABLE captions DISABLE TRIGGER ALL; ALTER TABLE captions ENABLE TRIGGER ALL")
+    site.old.sql("DROP SCHEMA IF EXISTS move CASCADE")
+    site.expect_one_server_with_everything(site.new)
 
 
 def wrong_steps(trial: Trial) -> None:
@@ -126,6 +220,7 @@ def wrong_steps(trial: Trial) -> None:
     site.start()
     site.tries("start", *site.backward)
     expect(not site.tries("switch", *site.backward), "a switch with swapped servers reported success")
+    site.tries("finish", *site.forward)
     site.expect_one_server_with_everything(site.old)
     site.mover.call("switch", *site.forward)
     for step in ("cancel", "start", "switch"):
@@ -138,21 +233,19 @@ def open_transactions(trial: Trial) -> None:
     """A backup reads throughout. One writer stays open for too long, and the next commits during the close."""
     site = Site(trial)
     site.start()
-    site.new.sql("CREATE TRIGGER gate BEFORE INSERT ON captions FOR EACH ROW EXECUTE FUNCTION gate_trigger();"
-                 "ALTER TABLE captions ENABLE REPLICA TRIGGER gate")
     site.old.connect(site.old.url + "?application_name=pg_dump").execute("BEGIN; SELECT FROM captions, photos")
-    writer = site.old.connect(site.old.web_url)
-    writer.execute("BEGIN; INSERT INTO captions (caption) VALUES ('slow')")
-    site.tries("switch", *site.forward)
-    site.expect_one_server_with_everything(site.old)
-    trial.eventually(lambda: site.new.passes(), "a write was not copied")
-    site.new.hold("")  # the subscription's worker has no name
-    switch = site.mover.begin("switch", *site.forward)
-    trial.eventually(lambda: switch.done() or site.old.is_waiting("mover"), "the switch did not begin")
-    writer.execute("COMMIT")
-    site.acknowledged.add("slow")
-    within(2, switch.done)
-    site.new.release("")
+    with site.open_writer() as writer:
+        site.tries("switch", *site.forward)
+        site.expect_one_server_with_everything(site.old)
+        writer.rollback()
+    site.old.sql(GATE_DDL)
+    switch = site.old.begin_held(site.mover, "switch", *site.forward)
+    with stopped(site.applier()):
+        with site.open_writer():
+            site.old.release("mover")
+            site.stops_writes_before(switch, trial.timeout_s)
+        site.acknowledged.add("slow")
+        within(2, switch.done)
     trial.result(switch)
     site.expect_one_server_with_everything(site.new)
 
@@ -180,18 +273,28 @@ def lagging_copy(trial: Trial) -> None:
     """The new server is behind, and the old one has acknowledged a write that it hasn't flushed."""
     site = Site(trial)
     site.start()
-    site.old.sql(GATE_DDL)
     site.old.sql(f"ALTER DATABASE {site.old.name} SET synchronous_commit = off")
     [(log_writer,)] = site.old.sql("SELECT pid FROM pg_stat_activity WHERE backend_type = 'walwriter'")
-    with site.new.db.transaction():
+    with site.new.db.transaction(), site.open_writer():
         site.new.sql("LOCK TABLE captions IN SHARE MODE")
         site.old.sql(INSERT, "flushed")
         switch = site.mover.begin("switch", *site.forward)
-        expect(not within(2, site.old.passes), "the site was closed while the copy was behind")
+        expect(not site.stops_writes_before(switch, 2), "the site was closed while the copy was behind")
         trial.cleanup.enter_context(stopped(log_writer))
         site.write(site.old)
     trial.result(switch)
     site.expect_one_server_with_everything(site.new)
+
+
+def frozen_lock(trial: Trial) -> None:
+    """The mover freezes as it first stops the writes. They must not wait for it forever."""
+    site = Site(trial)
+    site.start()
+    writer = site.open_writer()
+    site.stops_writes_before(site.mover.begin("switch", *site.forward), trial.timeout_s)
+    with site.mover.paused():
+        writer.commit()
+        trial.result(trial.threads.submit(site.write, site.old))
 
 
 def frozen_mover(trial: Trial) -> None:
@@ -217,10 +320,7 @@ def late_cancel(trial: Trial) -> None:
     site.start()
     site.new.sql("CREATE EVENT TRIGGER gate ON ddl_command_start WHEN TAG IN ('DROP SUBSCRIPTION') "
                  "EXECUTE FUNCTION gate_ddl()")
-    site.new.begin_held(site.mover, "switch", *site.forward)
-    site.mover.crash_and_restart()
-    site.new.disconnect("mover")
-    site.new.release("mover")
+    site.kill_held_switch()
     site.tries("cancel", *site.forward)
     site.expect_one_server_with_everything()
 
@@ -264,6 +364,7 @@ def unfit_tables(trial: Trial) -> None:
 
 
 def random_faults(trial: Trial, seed: int) -> None:
+    """The mover and both servers are killed and paused at random, while the tables move back and forth."""
     site, dice = Site(trial), random.Random(seed)
     site.start()
     source, target, step, moves, gives_up = site.old, site.new, "switch", 0, False
@@ -291,5 +392,6 @@ def random_faults(trial: Trial, seed: int) -> None:
     site.expect_one_server_with_everything()
 
 
-ATTACKS = (failing_copy, damaged_copy, there_and_back, wrong_steps, open_transactions, busy_servers, lagging_copy,
-           frozen_mover, late_cancel, lost_slot, unfit_tables)
+ATTACKS = (failing_copy, damaged_copy, there_and_back, owned_tables, slow_comparison, steady_writes, leftovers,
+           wrong_steps, open_transactions, busy_servers, lagging_copy, frozen_lock, frozen_mover, late_cancel,
+           lost_slot, unfit_tables)

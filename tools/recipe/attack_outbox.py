@@ -2,6 +2,7 @@
 
 import random
 import runpy
+import time
 from collections import defaultdict
 from functools import partial
 
@@ -27,6 +28,7 @@ class Shop:
         trial.cleanup.callback(self.consumer.close)
         self.consumer.assign([TopicPartition(self.topic, one, OFFSET_BEGINNING) for one in range(partitions)])
         self.inbox: set[str] = set()
+        self.copies = 0
         self.received: dict[str, list[int]] = defaultdict(list)
         self.partitions: dict[str, int | None] = {}
 
@@ -48,6 +50,7 @@ class Shop:
             key, number = (record.value() or b"").decode().split()
             expect(self.partitions.setdefault(key, record.partition()) == record.partition(),
                    f"the events of {key} are in two partitions")
+            self.copies += 1
             if (message_id := str(dict(record.headers() or ()).get("id"))) not in self.inbox:
                 self.inbox.add(message_id)
                 self.received[key].append(int(number))
@@ -62,7 +65,15 @@ class Shop:
             raise Violation(f"{violation} ({missing} of {sum(counts.values())} missing)") from None
 
     def wait_until_empty(self) -> None:
-        self.trial.eventually(lambda: not self.db.sql("SELECT FROM outbox"), "the outbox was not emptied")
+        self.trial.eventually(lambda: not self.db.sql("SELECT FROM outbox ORDER BY id DESC LIMIT 1"),
+                              "the outbox was not emptied")
+
+    def rows_read(self, relay: Worker) -> int:
+        """From the table and its indexes. Ends the relay, which makes its session report them."""
+        relay.kill()
+        self.db.disconnect(relay.name)
+        count = "SELECT sum(pg_stat_get_tuples_returned(oid)) FROM pg_class WHERE relname ^@ 'outbox'"
+        return int(self.db.sql(count)[0][0])
 
 
 def late_commit(trial: Trial) -> None:
@@ -78,19 +89,30 @@ def late_commit(trial: Trial) -> None:
 
 
 def crossed_commits(trial: Trial) -> None:
-    """Two transactions add events for one key, and the second tries to commit first."""
-    shop = Shop(trial)
-    pat, ann = shop.db.connect(), shop.db.connect(shop.db.url + "?application_name=ann")
-    with pat.transaction():
-        shop.add("order", 1, pat)
-        second = trial.threads.submit(shop.add, "order", 2, ann)
+    """Pat stalls after his insert, and later before his commit. Each time, Ann tries to overtake him on one key."""
+    shop = Shop(trial, "CREATE TRIGGER gate AFTER INSERT ON outbox FOR EACH ROW EXECUTE FUNCTION gate_trigger();"
+                       "CREATE CONSTRAINT TRIGGER late AFTER INSERT ON outbox INITIALLY DEFERRED FOR EACH ROW "
+                       "EXECUTE FUNCTION gate_trigger()")
+    pat, ann = (shop.db.connect(f"{shop.db.url}?application_name={name}") for name in ("pat", "ann"))
+
+    def race(key: str) -> None:
+        shop.db.hold("pat")
+        first = trial.threads.submit(shop.add, key, 1, pat)
+        shop.db.wait_until_held("pat")
+        second = trial.threads.submit(shop.add, key, 2, ann)
         trial.eventually(lambda: second.done() or shop.db.is_waiting("ann"), "add did not return")
         has_overtaken = second.done()
-    trial.result(second)
-    if has_overtaken:  # number the events in the order of their commits
-        shop.db.sql("UPDATE outbox SET event = translate(event, '12', '21')")
+        shop.db.release("pat")
+        trial.result(first)
+        trial.result(second)
+        if has_overtaken:  # number the events in the order of their commits
+            shop.db.sql("UPDATE outbox SET event = translate(event, '12', '21') WHERE key = %s", key)
+
+    race("order")
+    shop.db.sql("DROP TRIGGER gate ON outbox")
+    race("refund")
     shop.relay()
-    shop.expect_events({"order": 2})
+    shop.expect_events({"order": 2, "refund": 2})
 
 
 def dead_relay(trial: Trial) -> None:
@@ -112,13 +134,14 @@ def dead_relay(trial: Trial) -> None:
 
 
 def slow_delete(trial: Trial) -> None:
-    """A key's next event arrives, and a second relay finds it, while the first one's deletion is about to commit."""
+    """One relay's deletion stalls until its claim has expired. A second relay must still serve the other keys."""
     shop = Shop(trial, "CREATE CONSTRAINT TRIGGER gate AFTER DELETE ON outbox INITIALLY DEFERRED FOR EACH ROW "
                        "EXECUTE FUNCTION gate_trigger()")
     shop.add("order", 1)
     shop.db.hold("slow")
     shop.relay("slow")
     shop.db.wait_until_held("slow")
+    trial.eventually(lambda: not shop.db.sql("SELECT FROM outbox WHERE due > now()"), "the claim did not expire")
     shop.add("order", 2)
     shop.add("other", 1)
     shop.relay()
@@ -162,12 +185,14 @@ def rejected_event(trial: Trial) -> None:
 
 
 def stuck_events(trial: Trial) -> None:
-    """Older events are for a missing topic or an invalid one, and are due again as soon as they have been tried."""
+    """Older events stay claimed, or are for a missing or invalid topic. A healthy key must get past them all."""
     shop = Shop(trial, """
         CREATE FUNCTION due_now() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
           IF NEW.topic ^@ 'missing' THEN NEW.due = least(NEW.due, clock_timestamp()); END IF; RETURN NEW;
         END $$;
         CREATE TRIGGER due_now BEFORE UPDATE ON outbox FOR EACH ROW EXECUTE FUNCTION due_now()""")
+    shop.db.sql("INSERT INTO outbox (topic, key, event, due) SELECT %s, 'claimed' || n, 'claimed' || n || ' 1', "
+                "now() + '1 hour' FROM generate_series(1, 600) AS n", shop.topic)
     for n in range(150):
         shop.add(f"stuck{n}", 1, topic="missing" if n < 7 else "missing" * 100)
     for number in range(1, 16):
@@ -189,10 +214,24 @@ def long_queue(trial: Trial) -> None:
         shop.db.sql("SELECT pg_stat_reset()")
         relay = shop.relay()
         shop.expect_events({"healthy": numbers[-1]})
-        relay.kill()
-        shop.db.disconnect("relay")  # which makes its session report what it has read
-    [(rows,)] = shop.db.sql("SELECT seq_tup_read + idx_tup_fetch FROM pg_stat_user_tables WHERE relname = 'outbox'")
+        rows = shop.rows_read(relay)
     expect(rows < 25_000, f"the relay read {rows} rows to send 10 events")
+
+
+def two_relays(trial: Trial) -> None:
+    """Two relays run while Kafka stalls for a second. They must not both send everything, again and again."""
+    shop = Shop(trial)
+    shop.relay("first")
+    shop.relay("second")
+    shop.add("order", 1)
+    shop.wait_until_empty()
+    with shop.kafka.paused():
+        shop.add("order", 2)
+        time.sleep(1)
+    shop.wait_until_empty()
+    shop.add("order", 3)
+    shop.expect_events({"order": 3})
+    expect(shop.copies <= 6, f"3 events were sent {shop.copies} times")
 
 
 def backlog(trial: Trial) -> None:
@@ -211,7 +250,29 @@ def backlog(trial: Trial) -> None:
     shop.expect_events(dict.fromkeys(keys, 1))
 
 
+def outage(trial: Trial) -> None:
+    """50,000 events pile up for an unavailable topic. Neither relaying past them nor deleting them may get costly."""
+    shop = Shop(trial, "ALTER TABLE outbox SET (autovacuum_enabled = false)")
+    shop.db.sql("VACUUM ANALYZE outbox")  # the planner now expects an empty table
+    relay = shop.relay()
+    for number in range(1, 31):
+        if number == 21:
+            with relay.paused():  # or its steps over the uncommitted rows would count
+                shop.db.sql("INSERT INTO outbox (topic, key, event) SELECT 'missing', md5(n::text), '' "
+                            "FROM generate_series(1, 50000) AS n")
+        shop.add("healthy", number)
+        shop.expect_events({"healthy": number})
+    expect((rows := shop.rows_read(relay)) < 40_000, f"the relay read {rows} rows to send 30 events")
+    expect(len(shop.db.sql("SELECT FROM outbox WHERE due > now()")) < 2000, "the relay kept claiming without replies")
+    pages = "SELECT sum(pg_stat_get_xact_blocks_fetched(oid)) FROM pg_class WHERE relname ^@ 'outbox'"
+    with shop.db.connect() as db, db.transaction():
+        db.execute("DELETE FROM outbox WHERE id <= 2000")
+        [(touched,)] = db.execute(pages)
+    expect(touched < 200_000, f"deleting 2,000 entries touched {touched} pages")
+
+
 def random_faults(trial: Trial, seed: int) -> None:
+    """Two relays, Kafka and PostgreSQL are killed and paused at random, while orders commit or roll back."""
     shop = Shop(trial, "CREATE TABLE orders AS SELECT 'order' || n AS key, 0 AS events FROM generate_series(0, 9) n")
     relays = [shop.relay("first"), shop.relay("second")]
 
@@ -234,4 +295,4 @@ def random_faults(trial: Trial, seed: int) -> None:
 
 
 ATTACKS = (late_commit, crossed_commits, dead_relay, slow_delete, frozen_relay, rejected_event, stuck_events,
-           long_queue, backlog)
+           long_queue, two_relays, backlog, outage)

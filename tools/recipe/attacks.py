@@ -50,15 +50,19 @@ def run(recipe: str, own_file: Path | None, attacks: dict[str, Callable[[Trial],
         servers = Servers(cleanup)
         versions = [getattr(servers, name).version for name in import_module(f"attack_{recipe}").SERVERS]
         print(" and ".join(versions), "are ready.", flush=True)
+        print(f"Allow about {1 + len(files) * len(attacks) // 8} min, and more if a file gets stuck.")
         for file, timeout_s in files.items():
             print(f"\n{own_file or file.relative_to(ROOT)}", flush=True)
-            failed = 0
+            if file != list(files)[-1]:
+                print("  This version is wrong on purpose, so expect failures. The recipe comes next.")
+            failed, explained = 0, None
             for name, attack in attacks.items():
                 print(f"  {name:<18}", end="", flush=True)
                 problem = attempt(attack, servers, file, sql_for(recipe, file), timeout_s)
                 print(f"FAILED: {problem}" if problem else "ok", flush=True)
-                if problem and not isinstance(attack, partial):
-                    print(textwrap.indent(textwrap.fill(f"({attack.__doc__})", 64), " " * 20))
+                if (story := getattr(attack, "func", attack).__doc__) != explained:  # the seeds share theirs
+                    print(textwrap.indent(textwrap.fill(f"({story})", 64), " " * 20))
+                    explained = story
                 failed += bool(problem)
             print(f"  {len(attacks) - failed} of {len(attacks)} passed", flush=True)
     return not failed

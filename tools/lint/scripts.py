@@ -20,9 +20,11 @@ IMPORTED = {
     "tools/lint": ("tools/test/*.py", "tools/tidy/older_files.py"),
     "tools/book/book_check": ("tools/test/topics.py",),
     "tools/recipe": ("tools/postgres/server.py",),
+    "bench/recipes": ("tools/postgres/server.py", "tools/recipe/*.py"),
 }
 # The environment in .lab that has the libraries of a directory.
-LIBRARIES = {"engines": "engines", "recipes": "recipes", "recipes/obvious": "recipes", "tools/recipe": "recipes"}
+LIBRARIES = {"engines": "engines", "recipes": "recipes", "recipes/obvious": "recipes", "tools/recipe": "recipes",
+             "bench/recipes": "recipes"}
 
 
 def findings_of(*command: str | Path) -> str:

@@ -37,6 +37,15 @@ class Pages(unittest.TestCase):
         ]
         self.assertEqual(broken, [])
 
+    def test_a_recipes_links_are_defined_beside_its_code_and_in_the_book(self):
+        for in_book in (ROOT / "src/recipes").iterdir():
+            page = ROOT / "recipes" / in_book.name
+            used = set(re.findall(r"\]\[(\w+)\]", page.read_text()))
+            for file in (page, in_book):
+                defined = dict(re.findall(r"(?m)^\[(\w+)\]: (\S+)$", file.read_text()))
+                self.assertEqual(set(defined), used, file)
+                self.assertEqual([target for target in defined.values() if is_broken(file, target)], [])
+
     def test_the_readmes_of_all_folders_are_checked(self):
         self.assertLessEqual(set(ROOT.glob("[a-z]*/README.md")) - {ROOT / "my/README.md"}, set(pages_beside_the_book()))
 

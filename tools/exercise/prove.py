@@ -48,7 +48,7 @@ def missing_in_python(exercise: Exercise) -> Iterator[str]:
     stages = {"", *(stage.name for stage in exercise.stages)}
     proved = {wrong.name for wrong in exercise.wrong if wrong.language == "python"}
     for wrong in exercise.wrong:
-        if exercise.is_workload and wrong.passes_unit_tests and wrong.stage in stages and wrong.name not in proved:
+        if wrong.passes_unit_tests and wrong.stage in stages and wrong.name not in proved:
             yield f"{exercise.name}_{wrong.name} passes the unit tests, so it needs its edits in Python: add `python`"
 
 

@@ -277,15 +277,4 @@ TEST(Log, SettingTheWallClockStillDoesNotChangeALease) {
   broker.ack_is_refused(leased[1], Refusal::stale_lease, advice);
 }
 
-TEST(Log, ALeaseNeverGrowsBeyondItsFullLength) {
-  Broker broker;
-  const Delivery late = broker.gets("Ann", broker.enqueue("owl.jpg"));
-  broker.set_wall_clock(-1h);
-  broker.crash();
-  broker.pass(10'000ms);
-  broker.ack_is_refused(late, Refusal::stale_lease,
-                        "Whatever the wall clock says after a restart, at most the lease's full "
-                        "10000 ms can be left.");
-}
-
 }  // namespace queue

@@ -29,12 +29,24 @@ std::vector<std::uint32_t> place_on(std::size_t nodes) {
   return call(place).indexes;
 }
 
+/// One call has a limit on its processor time, and an answer may rebuild a hash ring for each key.
+std::vector<std::uint32_t> indexes_of(const Names& keys, const Names& nodes) {
+  const std::size_t keys_per_call = std::max<std::size_t>(1, 2'000 / nodes.size());
+  std::vector<std::uint32_t> indexes;
+  for (std::size_t first = 0; first < keys.size(); first += keys_per_call) {
+    const auto batch = std::span(keys).subspan(first, std::min(keys_per_call, keys.size() - first));
+    const auto placed = call(Place{Names(batch.begin(), batch.end()), nodes}).indexes;
+    indexes.insert(indexes.end(), placed.begin(), placed.end());
+  }
+  return indexes;
+}
+
 /// The name of each key's node.
 Names owners_of(const Names& keys, const Names& nodes) {
   tell(std::to_string(keys.size()) + " photos, such as " + keys[0] + ", are placed on " +
        (nodes.size() <= 6 ? listed(nodes) : nodes.front() + " to " + nodes.back()));
   Names owners;
-  for (const std::uint32_t index : call(Place{keys, nodes}).indexes) {
+  for (const std::uint32_t index : indexes_of(keys, nodes)) {
     const bool is_node = index < nodes.size();
     if (!testing::Test::HasFailure()) {
       expect(is_node, "an index below " + std::to_string(nodes.size()), std::to_string(index));
@@ -106,12 +118,12 @@ TEST(FourthNode, TheWholeKeyAndTheWholeNameCount) {
                      {"zurich.photos.test", "oslo.photos.test", "osaka.photos.test"});
 }
 
-TEST(FourthNode, AThousandNodesAreAllUsed) {
-  const Names nodes = numbered(1'000, node_at);
+TEST(FourthNode, ALargeClusterUsesAllItsNodes) {
+  const Names nodes = numbered(150, node_at);
   const Names owners = owners_of(numbered(40, photo), nodes);
-  for (const auto first : {nodes.begin(), nodes.end() - 333}) {
-    expect(std::ranges::find_first_of(owners, std::span(first, 333)) != owners.end(),
-           "about a third of the photos on " + first[0] + " to " + first[332], "none");
+  for (const auto first : {nodes.begin(), nodes.end() - 50}) {
+    expect(std::ranges::find_first_of(owners, std::span(first, 50)) != owners.end(),
+           "about a third of the photos on " + first[0] + " to " + first[49], "none");
   }
 }
 

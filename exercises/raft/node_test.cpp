@@ -290,8 +290,8 @@ TEST_F(Step2, ChecksThePreviousEntryInEveryPosition) {
         REQUIRE(rejection_of(request) == Term{4},
                 log + "It lacks that previous entry, so expected a failure with term 4.");
         const RequestVote end = next_election();
-        REQUIRE(end.last_log_term < Term{4} && end.last_log_index >= std::min<Index>(prev - 1, 4),
-                log + "The rejected request added an entry, or deleted one before prev_log_index.");
+        REQUIRE(end.last_log_term == stored_log().back().term && end.last_log_index == 4,
+                log + "The request failed the consistency check, so it must change no entry.");
       }
     }
   }

@@ -255,14 +255,16 @@ def outage(trial: Trial) -> None:
     shop = Shop(trial, "ALTER TABLE outbox SET (autovacuum_enabled = false)")
     shop.db.sql("VACUUM ANALYZE outbox")  # the planner now expects an empty table
     relay = shop.relay()
-    for number in range(1, 31):
-        if number == 21:
-            with relay.paused():  # or its steps over the uncommitted rows would count
-                shop.db.sql("INSERT INTO outbox (topic, key, event) SELECT 'missing', md5(n::text), '' "
-                            "FROM generate_series(1, 50000) AS n")
+    for number in range(1, 21):
         shop.add("healthy", number)
         shop.expect_events({"healthy": number})
-    expect((rows := shop.rows_read(relay)) < 40_000, f"the relay read {rows} rows to send 30 events")
+    with relay.paused():  # or its steps over the uncommitted rows would count
+        shop.db.sql("INSERT INTO outbox (topic, key, event) SELECT 'missing', md5(n::text), '' "
+                    "FROM generate_series(1, 50000) AS n")
+    for number in range(21, 51):  # so many that a relay which serves them only between timeouts cannot finish
+        shop.add("healthy", number)
+    shop.expect_events({"healthy": 50})
+    expect((rows := shop.rows_read(relay)) < 40_000, f"the relay read {rows} rows to send 50 events")
     expect(len(shop.db.sql("SELECT FROM outbox WHERE due > now()")) < 2000, "the relay kept claiming without replies")
     pages = "SELECT sum(pg_stat_get_xact_blocks_fetched(oid)) FROM pg_class WHERE relname ^@ 'outbox'"
     with shop.db.connect() as db, db.transaction():

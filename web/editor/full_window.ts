@@ -30,9 +30,11 @@ export function fullWindowButton(frame: HTMLElement): HTMLButtonElement {
   }
 
   // In the code, Escape has its own uses.
-  frame.addEventListener("keydown", ({ key, target }) => {
+  function closeOnEscape({ key, target }: KeyboardEvent): void {
     if (key === "Escape" && !(target as Element).closest(".cm-editor")) cover(false);
-  });
+  }
+
+  frame.addEventListener("keydown", closeOnEscape, { capture: true }); // keys do not bubble out of a replay
   // The focus must not go to something that the editor hides.
   frame.addEventListener("focusout", ({ relatedTarget }) => {
     if (relatedTarget instanceof Node && !frame.contains(relatedTarget)) cover(false);

@@ -60,22 +60,12 @@ TEST(Broadcast, ReachesOnlyThoseWhoAreInTheRoom) {
 }
 
 TEST(Broadcast, ReachesEveryoneInACrowdedRoom) {
-  constexpr std::uint64_t end = first_guest + 260;
   OneServer server;
-  server.summarize("Ann and 260 guests join, and Ann posts a message", [&] {
-    // While their buffers are full, they are not sent a new user list for every join.
-    for (std::uint64_t guest = first_guest; guest < end; ++guest) {
-      server.set_buffer_full({guest}, true);
-      server.join({guest});
-    }
-    server.join(ann);
-    for (std::uint64_t guest = first_guest; guest < end; ++guest) {
-      server.set_buffer_full({guest}, false);
-    }
-    server.say(ann, "Welcome, everybody!");
-  });
-  for (std::uint64_t guest = first_guest; guest < end; ++guest) {
-    server.expect_sent({guest}, {1}, "A message goes to each connection in the room.");
+  const auto guests = server.fill_room();
+  server.join(ann);
+  server.say(ann, "Welcome, everybody!");
+  for (const core::SessionId guest : guests) {
+    server.expect_sent(guest, {1}, "A message goes to each connection in the room.");
   }
 }
 

@@ -134,6 +134,14 @@ TEST(OldAnswer, ASlowNodeDoesNotHoldUpTheRepairOfTheOthers) {
               "Nodes 1 and 4 have replied and can be repaired. With node 3, that is a majority.");
 }
 
+TEST(OldAnswer, EveryStaleNodeThatHasRepliedIsRepaired) {
+  Bench bench = with_replicas({newer, older, older, older, older, older, older});
+  for (const std::uint32_t node : {2U, 4U, 6U}) bench.stall_disk(node);
+  bench.finds(Get{"alps"}, "new.jpg", 1,
+              "A majority needs nodes 1, 3, 5 and 7. The read cannot know whose disk is slow, so "
+              "it must send a repair to every stale node.");
+}
+
 TEST(OldAnswer, ALateReplyCanBringAnEvenNewerVersion) {
   const Entry newest{"alps", {5, 2}, core::Bytes("")};
   Bench bench = with_replicas({older, newer, older, older, newest});

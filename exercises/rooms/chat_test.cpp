@@ -69,6 +69,16 @@ TEST(Rooms, AClosedConnectionLeavesAllItsRooms) {
   }
 }
 
+TEST(Rooms, EveryoneInACrowdedRoomGetsTheNewUserList) {
+  OneServer server;
+  const auto guests = server.fill_room();
+  server.join_room(ann, darkroom);
+  for (const core::SessionId guest : guests) {
+    server.expect_people(guest, darkroom, {"Ann", "Guest"},
+                         "A new user list goes to each connection in the room.");
+  }
+}
+
 TEST(Rooms, LeavingARoomThatWasNeverJoinedChangesNothing) {
   OneServer server;
   server.join_room(ann, "alps");
@@ -178,8 +188,11 @@ TEST(Rooms, ThereCanBeAnyNumberOfRooms) {
   });
   server.say_in(bob, "alps", "I'm still here.");
   server.expect_said(2, "Neither a room nor a subscription ends because there are many others.");
+  server.set_buffer_full(bob, true);
   server.join_room(ann, last);
   server.expect_people(ann, last, {"Ann", "Bob"});
+  server.set_buffer_full(bob, false);
+  server.expect_people(bob, last, {"Ann", "Bob"}, "A drained buffer is served in all its rooms.");
   server.close(bob);
   server.expect_people(ann, last, {"Ann"}, "A close ends all of a connection's subscriptions.");
 }

@@ -109,6 +109,18 @@ TEST(SlowLine, AClientThatIsFarBehindGetsEverything) {
   server.expect_sent(pat, from_to(2, many + 1), "Pat gets all that he missed, however much it is.");
 }
 
+TEST(SlowLine, EachConnectionOfACrowdedRoomCatchesUp) {
+  OneServer server;
+  const auto guests = server.fill_room();
+  server.join(ann);
+  server.set_buffer_full(guests.front(), true);
+  server.say(ann, "Welcome, everybody!");
+  server.set_buffer_full(guests.front(), false);
+  for (const core::SessionId guest : guests) {
+    server.expect_sent(guest, {1}, "Each connection has its own position, however many there are.");
+  }
+}
+
 TEST(SlowLine, TheHistoryWaitsForTheBufferToo) {
   OneServer server;
   server.join(ann);

@@ -59,6 +59,20 @@ class OneServer : public exercise::Narrator {
     request(who, "joins " + room + (after ? ", after message " + std::to_string(*after) : ""),
             Join{room, name_of(who), {}, after});
   }
+  /// 260 guests join darkroom. Returns their connections.
+  std::vector<core::SessionId> fill_room() {
+    std::vector<core::SessionId> guests;
+    while (guests.size() < 260) guests.push_back({first_guest + guests.size()});
+    summarize("260 guests join", [&] {
+      // While their buffers are full, they are not sent a new user list for every join.
+      for (const core::SessionId guest : guests) {
+        set_buffer_full(guest, true);
+        join(guest);
+      }
+      for (const core::SessionId guest : guests) set_buffer_full(guest, false);
+    });
+    return guests;
+  }
 
   /// Without an `id`, the text doubles as the ID.
   void say(core::SessionId who, const std::string& text, const std::string& id = "") {

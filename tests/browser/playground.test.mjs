@@ -240,8 +240,8 @@ test("on a laptop, the first screen has the languages and the playground's contr
   const { y, height } = await page.locator('.pg-transport').boundingBox();
   await page.screenshot({ path: `${SHOTS}/front-laptop.png` });
   assert.ok(y + height <= 800, `the controls end at ${y + height}`);
-  await page.locator('.hero').getByRole('button', { name: 'Python' }).click();
-  assert.equal(await page.getByLabel('Language of the course').inputValue(), 'python');
+  const chooser = await page.getByLabel('Language of the course').boundingBox();
+  assert.ok(chooser.y >= 0 && chooser.y + chooser.height <= y, `the language chooser starts at ${chooser.y}`);
 });
 
 test('the second of two clicks within one frame does nothing', TIMEOUT, async (context) => {

@@ -75,7 +75,11 @@ class NatsTest(RealTest):
     def rejoin(self, number: int):
         """Only for streams in use: NATS 2.9 may report an unused consumer as lagging."""
         self.start_nodes(number)
-        wait_for(lambda: responds(self.nodes[number], "/healthz"), f"node {number} to catch up")
+        node = self.nodes[number]
+        try:
+            wait_for(lambda: responds(node, "/healthz"), f"node {number} to catch up")
+        except AssertionError as error:
+            self.fail(f"{error}; its health check says {node.ask('GET', '/healthz')[2]!r}")
 
     def ask_nats(self, subject: str, body: dict | str = "") -> dict:
         """A request that bypasses the gateways, repeated until it succeeds."""

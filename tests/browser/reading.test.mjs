@@ -105,9 +105,10 @@ test('a table of sentences fits on a phone, and each cell has its heading', asyn
   const page = await book.page({ size: [390, 800] });
   await visit(page, '/isolation/01-anomalies.html');
   const table = page.locator('.table-wrapper', { hasText: 'read uncommitted' }).first();
-  assert.ok(await table.evaluate((box) => box.scrollWidth <= box.clientWidth));
-  const shape = table.locator('td').nth(1);
-  assert.match(await shape.evaluate((cell) => getComputedStyle(cell, '::before').content), /Shape/);
+  assert.ok(await table.evaluate((box) => box.clientWidth > 0 && box.scrollWidth <= box.clientWidth));
+  const heading = await table.locator('th').nth(1).textContent();
+  const cell = table.locator('td').nth(1);
+  assert.equal(await cell.evaluate((box) => getComputedStyle(box, '::before').content), `"${heading}" / ""`);
 });
 
 test('a diagram is drawn anew when the window becomes narrow', async () => {

@@ -323,7 +323,7 @@ test('the print page waits for every picture, and prints no controls', TIMEOUT, 
     };
   });
   await page.goto(`${site.root}print.html`);
-  await page.waitForFunction(() => 'missing' in window);
+  await tabOf(page).until(() => 'missing' in window);
   assert.equal(await page.evaluate(() => window.missing), 0);
   assert.equal(await page.locator('.map strong:empty, .language-mermaid').count(), 0);
   await page.evaluate(() => dispatchEvent(new Event('beforeprint')));

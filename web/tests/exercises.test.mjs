@@ -31,7 +31,7 @@ for (const exercise of exportExercises().filter(({ system }) => isChosen(system)
       for (const step of version.steps) {
         const task = { exercise, language, version, step: { ...step, seeds: 1, failing_seeds: [] } };
         const starting = exercise.tests ? task : { ...task, step: { ...task.step, seeds: step.seeds } };
-        const failure = exercise.tests ? /^\d+ of \d+ tests failed/ : /^Seed \d+ breaks (?!error)/;
+        const failure = exercise.tests ? /^\d+ of \d+ tests failed/ : /^Seed \d+ breaks (?!.*“error”)/;
         assert.match((await failuresOf(starting, step.starter))[0] ?? 'passed', failure);
         if (step.hints.length > 0) assert.deepEqual(await failuresOf(task, step.solution), []);
       }

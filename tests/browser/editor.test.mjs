@@ -143,7 +143,7 @@ for (const [language, typed, name] of [
   test(`${language}: a support function is completed, and its call shows the signature`, TIMEOUT, async (context) => {
     const page = await inChromium(context);
     const editor = page.locator((await openEditor(site, tabOf(page), 'raft', language)).host);
-    await editor.getByRole('textbox').getByText('TODO step 1').first().click();
+    await editor.getByRole('textbox').getByText('wait at least one election timeout').click();
     await page.keyboard.press('End');
     await page.keyboard.press('End'); // the first stops where a long line wraps
     await page.keyboard.type(`\n${typed}`);

@@ -315,7 +315,7 @@ for (const [index, theme] of THEMES.entries()) {
   });
 }
 
-test('the print page waits for every picture, and prints no controls', TIMEOUT, async (context) => {
+test('the print page waits for every picture, and prints no controls', { timeout: 900_000 }, async (context) => {
   const page = await inChromium(context);
   await page.addInitScript(() => {
     window.print = () => {

@@ -31,7 +31,7 @@ class ContinuousIntegration(Project):
             shutil.rmtree(self.root / ".lab", ignore_errors=True)
         with self.start(self.root / ".ci/run", program="bash") as running:
             last_line = running.stdout.readlines()[-1]
-        return running.returncode, last_line.removeprefix("Total: ").strip()
+        return running.returncode, last_line.strip()
 
     def test_the_last_line_counts_the_whole_run_also_when_passes_are_remembered(self):
         self.assertEqual(self.total(), (0, "3 passed, 0 failed, 0 skipped"))

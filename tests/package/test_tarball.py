@@ -64,7 +64,8 @@ class OnDebian:
         for command in ("test", "fmt", "package", "book check", "bench net", "mutants queue", "hunt --all",
                         "up queue --engine nats", "--container up"):
             self.assertIn("needs a source checkout with a compiler", box.run(f"! ./lab {command}"), command)
-        for command in ("exercise list", "up queue --mine retry", "replay queue --seed 1 --open"):
+        for command in ("exercise list", "up queue --mine retry", "replay queue --seed 1 --open",
+                        "prometheus", "traffic"):
             self.assertIn("needs Python 3.11", box.run(f"./lab {command}", status=1), command)
         shutil.rmtree(box.course / "build/release/runtime")
         self.assertIn("do not run on this machine", box.run("./lab up", status=1))

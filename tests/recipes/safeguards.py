@@ -75,7 +75,7 @@ CONSUMER = {
     "the first offset is a real one": ("partition, oldest]", "partition, -2]", "expired-views", "skipped"),
     "the end of a partition is saved": ('eof": True', 'eof": False', "aborted-views", "commit marker"),
     "a record is checked": ("PHOTO.fullmatch(photo)", "photo", "bad-records", "did not stop"),
-    "a bad record ends no process": ("batch.is_stopped = True", "raise ValueError", "stopped-partition", "healthy"),
+    "a bad record ends no process": ("batch.is_stopped = True", "raise ValueError", "stopped-partition", "ended the"),
     "nothing passes a bad record": ("if batch.is_stopped:\n        return", "", "bad-records", "did not stop"),
     "a stopped partition is watched": (" or batch.is_stopped:", ":", "bad-records", "did not stop"),
     "it resumes after a rebalance": ("consumer.resume(assigned)", "pass", "stopped-partition", "did not resume"),

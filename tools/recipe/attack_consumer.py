@@ -193,7 +193,7 @@ def stopped_partition(trial: Trial) -> None:
     club.consumer("first")
     club.wait_until_saved(1, "the saved offset did not stop at the bad record")
     club.producer.produce(club.topic, value="wren", partition=1)
-    trial.eventually(lambda: club.totals()["wren"], "the healthy partition was not counted")
+    trial.eventually(lambda: trial.errors() or club.totals()["wren"], "the healthy partition was not counted")
     expect(not trial.errors(), "the bad record ended the consumer, which interrupts the whole group")
     monitor = Consumer(club.kafka.settings(group_id=f"count-{club.topic}", enable_auto_commit=False))
     trial.cleanup.callback(monitor.close)

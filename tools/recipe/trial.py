@@ -213,6 +213,7 @@ class Trial:
             yield
         finally:
             self.is_ending.set()
+            wait(running, 5)  # after a violation, the cleanup closes connections that a step may still be using
         for one in running:
             self.result(one)
 

@@ -5,6 +5,7 @@
 #include <filesystem>
 #include <fstream>
 #include <iostream>
+#include <new>
 
 #include "flags/flags.hpp"
 #include "report.hpp"
@@ -23,7 +24,13 @@ class Command {
 
   /// Passes the file's content to `check`, and returns the exit code.
   int run(const std::function<Report(std::string_view)>& check) const {
-    Report report = read(check);
+    Report report;
+    try {
+      report = read(check);
+    } catch (const std::bad_alloc&) {
+      report = {Status::undecided, concat("undecided: there is not enough memory to check ", path_,
+                                          ". Allow more memory, or record a shorter history.\n")};
+    }
     if (report.status == Status::invalid) report.text = error_prefix_ + report.text + "\n";
     if (wants_json_) {
       std::cout << json_of(report);
@@ -53,16 +60,24 @@ class Command {
     }
     std::ifstream file(path_, std::ios::binary);
     std::string content;
+    std::error_code no_size;  // as for a pipe, whose size is checked while it is read
+    if (const auto size = std::filesystem::file_size(path_, no_size); !no_size) {
+      if (size > largest_mib_ << 20) return too_large();
+      content.reserve(size);
+    }
     std::array<char, 1 << 16> buffer{};
     while (file.read(buffer.data(), buffer.size()) || file.gcount() > 0) {
       content.append(buffer.data(), static_cast<std::size_t>(file.gcount()));
-      if (content.size() > largest_mib_ << 20)
-        return {Status::invalid, concat(path_, " is larger than ", largest_mib_, " MiB.")};
+      if (content.size() > largest_mib_ << 20) return too_large();
     }
     if (!file.eof()) return {Status::invalid, concat("cannot open ", path_, " as a file.")};
     Report report = check(content);
     if (report.status == Status::invalid) report.text = concat(path_, ": ", report.text);
     return report;
+  }
+
+  Report too_large() const {
+    return {Status::invalid, concat(path_, " is larger than ", largest_mib_, " MiB.")};
   }
 
   std::string error_prefix_;

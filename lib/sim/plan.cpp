@@ -131,8 +131,9 @@ class PlanParser {
     const auto plain = wire::file_text(text);
     if (!plain) return std::unexpected(std::string(plain.error()));
     text = *plain;
+    const char line_end = text.contains('\n') ? '\n' : '\r';
     while (!text.empty() && error_.empty()) {
-      const std::size_t end = std::min(text.find('\n'), text.size());
+      const std::size_t end = std::min(text.find(line_end), text.size());
       std::string_view line = text.substr(0, end);
       constexpr std::string_view blanks = " \t\r";
       line.remove_prefix(std::min(line.find_first_not_of(blanks), line.size()));

@@ -125,6 +125,15 @@ TEST(PlanTest, CommentsEmptyLinesAndCarriageReturnsMayStandInIt) {
   EXPECT_EQ(plan->lines.size(), 3U);
 }
 
+TEST(PlanTest, LinesMayEndWithOnlyACarriageReturn) {
+  const std::string plain = with("// a remark\n\n1s #1 cut{client=1}\n");
+  std::string converted;
+  for (const char c : plain) converted += c == '\n' ? '\r' : c;
+  const auto plan = parse_plan(converted);
+  ASSERT_TRUE(plan.has_value()) << plan.error();
+  EXPECT_EQ(print(*plan), print(*parse_plan(plain)));
+}
+
 TEST(PlanTest, BlanksAroundALineChangeNothing) {
   const std::string plain = with("// a remark\n\n1s #1 cut{client=1}\n");
   std::string padded = "\t";

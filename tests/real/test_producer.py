@@ -50,7 +50,8 @@ class Producers(RealTest):
         self.assertEqual(status, 1)
         self.assertIn("tasks.jsonl, line 2: not JSON at byte 7", words)
         self.assertEqual(broker.state()["queues"], [])
-        for content, complaint in (("\n", "holds no task"), (None, "cannot read")):
+        for content, complaint in (("\n", "holds no task"), ("1\r2\r", "end with CR only"),
+                                   ("[\r\n1,\r\n2]", "one JSON array"), (None, "cannot read")):
             if content is None:
                 file.unlink()
             else:

@@ -38,6 +38,16 @@ struct Flags {
   std::string key_prefix;
 };
 
+/// Advice for a line of the file that is not a JSON value.
+std::string advice_for(const std::string& line, bool is_first) {
+  if (line.find('\r') < line.find_last_not_of(" \t\r")) {
+    return "The lines end with CR only; save the file with LF or CRLF";
+  }
+  const bool is_array = is_first && line[line.find_first_not_of(" \t\r")] == '[';
+  return is_array ? "If the file is one JSON array, put each element on a line: jq -c '.[]'"
+                  : "Each line must be a whole JSON value";
+}
+
 /// The lines of the file, each of which must be a JSON value.
 std::expected<std::vector<core::Bytes>, std::string> read_payloads(const std::string& file) {
   std::ifstream in(file);
@@ -53,7 +63,8 @@ std::expected<std::vector<core::Bytes>, std::string> read_payloads(const std::st
     if (line.find_first_not_of(" \t\r") == std::string::npos) continue;
     const auto value = queue::json_value(line);
     if (!value) {
-      return std::unexpected(file + ", line " + std::to_string(number) + ": " + value.error());
+      return std::unexpected(file + ", line " + std::to_string(number) + ": " + value.error() +
+                             ". " + advice_for(line, payloads.empty()));
     }
     payloads.push_back(core::Bytes(std::string(*value)));
   }

@@ -146,10 +146,17 @@ std::vector<std::string> to_lines(const std::vector<PromiseReport>& reports, std
 
 std::string to_line(const Summary& s, std::uint64_t wall_ms) {
   std::uint64_t faults = 0;
-  for (const Fired& fault : s.faults) faults += fault.times;
+  std::string reordered;  // listed separately, because ordinary latency reorders messages too
+  for (const Fired& fault : s.faults) {
+    if (fault.name != name_of(Fault::reorder)) {
+      faults += fault.times;
+    } else if (fault.times > 0) {
+      reordered = counted(fault.times, "reordered message") + ", ";
+    }
+  }
   return counted(s.seeds, "seed") + ", " + counted(s.violations, "broken promise") + ", " +
-         counted(faults, "fault") + ", " + tenths(milliseconds(s.simulated)) + " s simulated in " +
-         tenths(wall_ms) + " s";
+         counted(faults, "fault") + ", " + reordered + tenths(milliseconds(s.simulated)) +
+         " s simulated in " + tenths(wall_ms) + " s";
 }
 
 std::string to_json_line(std::string_view system, const Summary& s, std::uint64_t wall_ms,

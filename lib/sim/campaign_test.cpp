@@ -158,6 +158,12 @@ TEST(CampaignTest, TheLastLineTellsWhatCounts) {
             "3 seeds, 1 broken promise, 2 faults, 3.7 s simulated in 0.3 s");
 }
 
+TEST(CampaignTest, TheLastLineListsReorderedMessagesSeparatelyFromFaults) {
+  Summary summary;
+  summary.faults = {{"reorder", 1, 53}};
+  EXPECT_TRUE(to_line(summary, 0).contains(" 0 faults, 53 reordered messages, "));
+}
+
 TEST(CampaignTest, NothingIsDividedByNoTime) {
   EXPECT_EQ(per_second(7, 0), 7'000U);
   EXPECT_EQ(per_second(7, 2'000), 3U);

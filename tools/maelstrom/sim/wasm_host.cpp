@@ -24,6 +24,19 @@ std::vector<std::string> rows_of(const Json& list) {
   return rows;
 }
 
+/// Go's linker writes example.com/app/store.(*Log).Append as example.com_app_store.__Log_.Append.
+/// Returns Log.Append for such a method, and store.Open for a function.
+std::string short_name(const std::string& name) {
+  const std::size_t type = name.find(".__");
+  if (const std::size_t end = name.find("_.", type); end != name.npos) {
+    return name.substr(type + 3, end - type - 3) + name.substr(end + 1);
+  }
+  const std::size_t package_end = name.find('.', name.find('_'));
+  const bool is_rust = name.starts_with('_');
+  if (package_end == name.npos || name.starts_with("main.") || is_rust) return name;
+  return name.substr(name.rfind('_', package_end) + 1);
+}
+
 /// The functions in the stack that Node prints when it is interrupted, without Go's runtime.
 std::vector<std::string> stack_in(const std::string& printed) {
   constexpr std::array hidden{"runtime.", "internal_", "sync.", "sync_", "wasm_", "_rt0_"};
@@ -35,7 +48,7 @@ std::vector<std::string> stack_in(const std::string& printed) {
     const std::size_t start = line.find_last_of(" $", end - 1) + 1;
     const std::string name = line.substr(start, end - start);
     if (std::ranges::none_of(hidden, [&](const char* one) { return name.starts_with(one); })) {
-      rows.push_back((rows.empty() ? "  running in " : "  called from ") + name);
+      rows.push_back((rows.empty() ? "  running in " : "  called from ") + short_name(name));
     }
   }
   return rows;
@@ -44,7 +57,10 @@ std::vector<std::string> stack_in(const std::string& printed) {
 [[noreturn]] void stop_for_loop(const std::string& node, const std::vector<std::string>& rows) {
   stop_simulation(fmt::format(
       "{} is in a loop that never waits: it computed for over 5 s without a pause. The simulator "
-      "has one thread, which changes goroutines only when one of them blocks or sleeps.\n{}",
+      "has one thread, which changes goroutines only when one of them blocks or sleeps.\n{}\n"
+      "If the loop has a select with an empty default, remove the default, so that the select "
+      "waits. Otherwise, sleep in the loop. ./lab maelstrom can test the program unchanged, as "
+      "real processes.",
       node, fmt::join(rows, "\n")));
 }
 

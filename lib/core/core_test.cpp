@@ -1,7 +1,9 @@
 #include <gtest/gtest.h>
 
 #include <set>
+#include <sstream>
 #include <string>
+#include <unordered_set>
 
 #include "core/bytes.hpp"
 #include "core/client.hpp"
@@ -12,6 +14,13 @@
 
 namespace core {
 namespace {
+
+TEST(Id, CanBePrintedAndHashed) {
+  std::ostringstream out;
+  out << NodeId{7};
+  EXPECT_EQ(out.str(), "7");
+  EXPECT_EQ((std::unordered_set<NodeId>{{1}, {2}, {1}}).size(), 2U);
+}
 
 TEST(Prng, DrawsTheNumbersPublishedForSplitMix64) {
   Prng prng(1234567);

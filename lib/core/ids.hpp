@@ -2,7 +2,10 @@
 #pragma once
 
 #include <compare>
+#include <cstddef>
 #include <cstdint>
+#include <iosfwd>
+#include <typeindex>  // the smallest header that declares std::hash
 
 namespace core {
 
@@ -13,6 +16,21 @@ struct Id {
 
   friend constexpr auto operator<=>(const Id&, const Id&) = default;
 };
+
+template <class T>
+inline constexpr bool is_id = false;
+template <class Tag, class Rep>
+inline constexpr bool is_id<Id<Tag, Rep>> = true;
+
+/// Printing and hashing take this concept instead of Id<Tag, Rep>. If a program defines its own
+/// versions, those are more specialized, so they take precedence and do not conflict.
+template <class T>
+concept AnyId = is_id<T>;
+
+template <class Char, class Traits, AnyId T>
+std::basic_ostream<Char, Traits>& operator<<(std::basic_ostream<Char, Traits>& out, const T& id) {
+  return out << id.value;
+}
 
 using NodeId = Id<struct NodeTag, std::uint32_t>;        // a member of the cluster; 0 names no node
 using SessionId = Id<struct SessionTag, std::uint64_t>;  // one client connection to one node
@@ -25,3 +43,8 @@ using DiskId = Id<struct DiskTag, std::uint32_t>;
 using ClusterId = Id<struct ClusterTag, std::uint64_t>;  // drawn at its founding; 0: none yet
 
 }  // namespace core
+
+template <core::AnyId T>
+struct std::hash<T> {  // tidy: allow std-hash because readers' answers may use unordered containers
+  std::size_t operator()(const T& id) const noexcept { return static_cast<std::size_t>(id.value); }
+};

@@ -22,7 +22,10 @@
     return names;                                                           \
   }                                                                         \
   auto lab_fields() { return std::tie(__VA_ARGS__); }                       \
-  auto lab_fields() const { return std::tie(__VA_ARGS__); }
+  auto lab_fields() const {                                                 \
+    ::lab::check_fields(::lab::omits_member(this, std::tie(__VA_ARGS__)));  \
+    return std::tie(__VA_ARGS__);                                           \
+  }
 
 namespace lab {
 
@@ -31,6 +34,33 @@ struct Names {
   std::vector<std::string> fields;
 };
 Names names_of(std::string_view type, std::string_view fields);
+
+/// Initializes any one member of the aggregate T. It does not convert to a base of T, so the
+/// members of a base are counted one by one.
+template <class T, class Unused = void>
+struct AnyMember {
+  template <class Member>
+    requires(!std::is_base_of_v<Member, T>)
+  operator Member() const&& {
+    std::unreachable();
+  }
+};
+
+/// std::true_type if T is an aggregate that accepts one more initializer than it lists fields.
+template <class T, class... Fields>
+auto omits_member(const T*, const std::tuple<Fields...>&) {
+  if constexpr (std::is_aggregate_v<T>) {
+    constexpr bool has_more = requires { T{AnyMember<T, Fields>()..., AnyMember<T>()}; };
+    return std::bool_constant<has_more>();
+  } else {
+    return std::false_type();
+  }
+}
+
+// A deprecated overload is the only portable way to make a warning depend on a type.
+inline void check_fields(std::false_type) {}
+[[deprecated("a member is missing from LAB_FIELDS, so it is neither sent nor saved")]]
+inline void check_fields(std::true_type) {}
 
 template <class T>
 concept Struct = requires { T::lab_names(); };

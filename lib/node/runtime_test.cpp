@@ -42,6 +42,16 @@ TEST(NodeFields, AFieldNamedTypeKeepsItsValue) {
   EXPECT_EQ(lab::as<Job>(lab::to_json(Job{"resize"})).value_or(Job{}).type, "resize");
 }
 
+TEST(NodeFields, NoticesAMemberThatIsNotListed) {
+  struct Derived : ManyKinds {
+    std::optional<std::string> text;
+  };
+  const Derived value{};
+  const auto inherited = value.lab_fields();
+  EXPECT_TRUE(lab::omits_member(&value, inherited).value);
+  EXPECT_FALSE(lab::omits_member(&value, std::tuple_cat(inherited, std::tie(value.text))).value);
+}
+
 TEST(NodeFields, AnotherShapeIsNotRead) {
   EXPECT_FALSE(lab::as<Inner>(parsed(R"({"type":"other"})")));
   EXPECT_FALSE(lab::as<Inner>(parsed(R"({"type":"inner","maybe":"1"})")));

@@ -2,7 +2,8 @@
 // miss near the start, this cannot. At each state each event that waits is tried as the next, and
 // so are at each node the two ends of what a crash can do: the process alone goes and its files
 // stay as they are, or the power goes and with it all that was not synced. (What lies between, torn
-// writes, is left to the seeds.) Ways that lead to the same state are followed once.
+// writes, is left to the seeds.) Ways that lead to the same state are followed once, unless
+// the core has no digest(): then its states cannot be compared, and every path is followed.
 //
 // What has come to a node or a client it takes at once. To let something happen in between would
 // show nothing: what happens elsewhere does not touch it, and a crash then is a crash before it
@@ -53,6 +54,9 @@ class Search {
   /// Tries every order of `depth` events. `transcript` is told the way to a violation.
   SearchResult run(std::uint32_t depth, Transcript* transcript) {
     World<S> start = at_rest();
+    for (const auto& core : start.cores_) {
+      if (core && core->digest() == 0) has_digests_ = false;  // see core::CoreOf
+    }
     visit(start, depth);
     if (found_) {
       tell(std::move(start), transcript);
@@ -140,7 +144,7 @@ class Search {
       take(next, choice);
       way_.push_back(choice);
       found_ = next.finding();
-      if (!found_ && is_new(next.digest(), depth - 1)) visit(next, depth - 1);
+      if (!found_ && (!has_digests_ || is_new(next.digest(), depth - 1))) visit(next, depth - 1);
       if (found_) return;
       way_.pop_back();
     }
@@ -164,6 +168,7 @@ class Search {
 
   typename S::Options options_;
   std::map<std::uint64_t, std::uint32_t> followed_;  // by digest: to which depth
+  bool has_digests_ = true;
   std::vector<Choice> way_;
   std::optional<Finding> found_;
   SearchResult result_;

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <span>
 #include <string>
 
 #include "sim/program.hpp"
@@ -19,7 +20,8 @@ struct Harness {
   /// Serves the selected core on standard input and output. Null if the answer is not a core.
   int (*answer_lines)() = nullptr;
   /// The simulator for a promise without a number, which only warns a reader. May be null.
-  sim::Program (*advisory)(std::string flags) = nullptr;
+  /// `words` is the simulator's command line, with the stage's settings.
+  sim::Program (*advisory)(std::string flags, std::span<char* const> words) = nullptr;
 };
 
 /// Defined in each harness.cpp.

@@ -73,7 +73,7 @@ int main(int argc, char** argv) {
     return RUN_ALL_TESTS();
   }
   if (is_at(1, "core") && harness.answer_lines != nullptr) return harness.answer_lines();
-  sim::Program program = is_advisory ? harness.advisory(asked.flags + " --advisory")
+  sim::Program program = is_advisory ? harness.advisory(asked.flags + " --advisory", words)
                                      : harness.program(asked.promises, asked.flags);
   // A client may well draw its own jitter, and a core's numbered promises have been checked first.
   if (harness.answer_lines != nullptr && !is_advisory) {

@@ -242,7 +242,7 @@ sim::Program program(std::uint32_t checked, std::string flags) {
                           std::move(flags), [](Case& one) { Outage(one).run(); });
 }
 
-sim::Program advisory(std::string flags) {
+sim::Program advisory(std::string flags, std::span<char* const>) {
   return program_of_cases("chat", {in_order}, std::move(flags),
                           [](Case& one) { Outage(one).run_with_a_fast_typist(); });
 }

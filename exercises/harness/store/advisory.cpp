@@ -1,8 +1,9 @@
-#include "late_writes.hpp"
+#include "advisory.hpp"
 
 #include <algorithm>
 #include <cstdint>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <variant>
 #include <vector>
@@ -10,6 +11,7 @@
 #include "cases.hpp"
 #include "rule.hpp"
 #include "scenario.hpp"
+#include "sim/scripted_host.hpp"
 
 namespace store {
 
@@ -18,6 +20,34 @@ namespace {
 constexpr sim::Promise highest_version_wins = {
     "highest-version-wins",
     "A replica keeps the highest version of a key, in whatever order the writes arrive."};
+
+constexpr sim::Promise immediate_reads = {
+    "immediate-reads", "A get replies immediately, even while a write is waiting for the disk."};
+
+void read_during_write(Case& one) {
+  Config config;
+  config.self = {1};
+  config.members = {{config.self, ""}};
+  sim::ScriptedHost<AnyStore> node;
+  node.step({}, node.start(config, 1));
+  for (const core::Persisted& persisted : node.sync_all()) node.step({}, persisted);
+  core::RequestId id;
+  const auto gets_reply = [&](const Command& command) {
+    ++id.value;
+    return !node.step({}, core::Request<Protocol>{{1}, id, command}).replies.empty();
+  };
+  for (const Command& write : {Command(put_photo("lake.jpg")), Command(Delete{"alps"})}) {
+    one.tell("node 1", "receives", "a write to alps, which its disk has not finished yet");
+    gets_reply(write);
+    for (const Level level : {Level::one, Level::quorum, Level::all}) {
+      one.tell("node 1", "receives", "a get of alps");
+      if (gets_reply(Get{"alps", level})) continue;
+      return one.broken(immediate_reads.name,
+                        "the get has no reply yet, so a slow disk also delays reads. "
+                        "Reply at once, with the entry that is already durable.");
+    }
+  }
+}
 
 /// Node 3 leads, and the network delays the writes that it sends to node 1.
 class LateWrites {
@@ -86,7 +116,10 @@ class LateWrites {
 
 }  // namespace
 
-sim::Program late_writes(std::string flags) {
+sim::Program advisory(std::string flags, std::span<char* const> words) {
+  if (std::ranges::count(words, std::string_view("nodes=1")) > 0) {
+    return program_of_cases("store", {immediate_reads}, std::move(flags), read_during_write);
+  }
   Promises::judge(0);
   return program_of_cases("store", {highest_version_wins}, std::move(flags),
                           [](Case& one) { LateWrites(one).run(); });

@@ -45,6 +45,7 @@ using ClusterId = Id<struct ClusterTag, std::uint64_t>;  // drawn at its foundin
 }  // namespace core
 
 template <core::AnyId T>
-struct std::hash<T> {  // tidy: allow std-hash because readers' answers may use unordered containers
+// tidy: allow std-hash because readers' answers may use unordered containers
+struct std::hash<T> {  // NOLINT(*-std-namespace-modification): T is always our own type
   std::size_t operator()(const T& id) const noexcept { return static_cast<std::size_t>(id.value); }
 };

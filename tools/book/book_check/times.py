@@ -11,16 +11,21 @@ from .page import Fence, Page, folded
 from .problem import Problem
 from .sessions import Sessions
 
-WORDS_A_MINUTE = 180
+WORDS_A_MINUTE = 150
+READINGS_OF_A_PROOF = 2
 LINES_OF_CODE_A_MINUTE = 10
 MINUTES_TO_TYPE = 0.5  # a command: to say what one expects, and to type it
+MINUTES_A_PLAYGROUND = 3
+MINUTES_A_PICTURE = 1
+MINUTES_A_CHOICE = 0.25  # to consider it, and perhaps to read its explanation
 PART_MINUTES = 90
+MOST_PARTS = 3
 OWN_MINUTES = 30
 MAY_BE_OFF = 0.25  # of what is counted; a minute where that is less
-SECOND_PART = "## Part 2"
+PROOF = "<!-- proof -->"
 
 _STATED = re.compile(r"About (\d+) minutes?: (\d+) to read, (\d+) to run, (\d+) to do\.(?:\s|$)")
-_PAGE_OF_SECOND_PART = re.compile(r"^# Session \d+, part 2\s+- \[.*\]\((.+)\)", re.M)
+_NEW_PART = re.compile(r"^## Part \d|Part \d of the session starts here\.$")
 _HEADING = re.compile(r"(#{1,6})\s+(.*?)\s*#*\s*$")
 _EXERCISE = re.compile(r"Exercise\b")
 _EXERCISE_WITH_MINUTES = re.compile(r"Exercise\b.* \((\d+) minutes?\)$")
@@ -60,21 +65,27 @@ def counted(root: Path, page: Page, measured: captures.Times, start: int = 1) ->
 def _counted(root: Path, page: Page, measured: captures.Times, unseen: set[int]) -> Minutes:
     """What is folded away counts nothing."""
     aside = unseen | folded(page) | _lines_of_exercises(page)
-    words = sum(
-        _words(line) for number, line in enumerate(page.prose, start=1) if number not in aside
-    )
-    lines_of_code, run = 0, 0.0
+    visible = {number: line for number, line in enumerate(page.prose, start=1) if number not in aside}
+    proofs = _lines_of_proofs(page)
+    words = sum(_words(line) * (READINGS_OF_A_PROOF if number in proofs else 1) for number, line in visible.items())
+    pictures = sum(line.count("<lab-figure") for line in visible.values())
+    choices = sum(page.prose[number - 2].count('class="choice"') for number in visible)  # above a visible summary
+    run: float = MINUTES_A_PLAYGROUND * sum(line.count("<lab-playground") for line in visible.values())
+    lines_of_code = 0
     for fence in page.fences:
-        if fence.line in aside or fence.language.lower() == "mermaid":
+        if fence.line in aside:
             continue
         lines = [line.strip() for line in includes.shown(page, fence) if line.strip()]
         if fence.language.lower() == "console":
             typed = [line for line in lines if line.startswith(captures.PROMPT)]
             words += sum(_words(line) for line in lines if line not in typed)
             run += len(typed) * MINUTES_TO_TYPE + _seconds(root, page, fence, measured) / 60
+        elif fence.language.lower() == "mermaid":
+            pictures += 1
         else:
             lines_of_code += len(lines)
     read = words / WORDS_A_MINUTE + lines_of_code / LINES_OF_CODE_A_MINUTE
+    read += pictures * MINUTES_A_PICTURE + choices * MINUTES_A_CHOICE
     do = sum(minutes for number, minutes in _exercises(page).items() if number not in unseen)
     return Minutes(read, run, float(do))
 
@@ -171,12 +182,9 @@ def by_session(root: Path, pages: dict[str, Page], sessions: Sessions) -> list[S
 
 
 def _parts(root: Path, pages: list[Page], measured: captures.Times) -> list[Part]:
-    summary = (root / "src/SUMMARY.md").read_text(encoding="utf-8")
-    first_pages = {root / "src" / name for name in _PAGE_OF_SECOND_PART.findall(summary)}
     parts = [Part()]
     for page in pages:
-        parts += [Part()] if page.path in first_pages else []
-        marks = [n for n, line in enumerate(page.prose, start=1) if line.startswith(SECOND_PART)]
+        marks = [n for n, line in enumerate(page.prose, start=1) if _NEW_PART.search(line)]
         rests = [counted(root, page, measured, start).sum for start in (1, *marks)]
         told = stated(page)
         for i, (rest, later) in enumerate(itertools.pairwise([*rests, 0])):
@@ -189,8 +197,8 @@ def _parts(root: Path, pages: list[Page], measured: captures.Times) -> list[Part
 def check_session(session: Session, table: str) -> list[Problem]:
     minutes, name = session.minutes, f"session {session.number}"
     found = []
-    if len(session.parts) > 2:
-        found.append(f"{name} has {len(session.parts)} parts: 2 are the most")
+    if len(session.parts) > MOST_PARTS:
+        found.append(f"{name} has {len(session.parts)} parts: {MOST_PARTS} are the most")
     most = f"{PART_MINUTES} are the most"
     for which, part in session.named_parts():
         if part.counted > PART_MINUTES:
@@ -250,6 +258,13 @@ def _lines_of_exercises(page: Page) -> set[int]:
             after = (number for number, other, _ in headings[i + 1 :] if other <= depth)
             lines |= set(range(start, next(after, len(page.lines) + 1)))
     return lines
+
+
+def _lines_of_proofs(page: Page) -> set[int]:
+    """From each proof's mark to the next heading."""
+    ends = [number for number, _, _ in _headings(page)] + [len(page.lines) + 1]
+    starts = [number for number, line in enumerate(page.lines, start=1) if line == PROOF]
+    return {number for start in starts for number in range(start, min(end for end in ends if end > start))}
 
 
 def _seconds(root: Path, page: Page, fence: Fence, measured: captures.Times) -> float:

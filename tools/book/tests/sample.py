@@ -152,7 +152,7 @@ QUESTIONS = (
 _CHAPTER = """\
 # First
 
-About 41 minutes: 0 to read, 1 to run, 40 to do.
+About 44 minutes: 3 to read, 1 to run, 40 to do.
 
 See [Prerequisites](reference/prerequisites.md).
 

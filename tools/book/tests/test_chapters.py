@@ -8,7 +8,7 @@ from .sample import OPEN_QUESTION, QUESTIONS, ROOT, SampleChapter
 
 PAGE = "src/first.md"
 TABLE = "tools/book/sessions.txt"
-STATED = "About 41 minutes: 0 to read, 1 to run, 40 to do."
+STATED = "About 44 minutes: 3 to read, 1 to run, 40 to do."
 
 
 class SoundChapter(SampleChapter):
@@ -103,10 +103,10 @@ class Shape(SampleChapter):
         self.write("examples/long.hpp", code)
         listing = "\n```cpp\n{{#include ../examples/long.hpp:long}}\n```\n\n"
         self.replace(PAGE, "## Exercises\n", f"{listing}## Exercises\n")
-        self.replace(PAGE, STATED, "About 44 minutes: 3 to read, 1 to run, 40 to do.")
+        self.replace(PAGE, STATED, "About 46 minutes: 5 to read, 1 to run, 40 to do.")
         self.assert_finds("size", "26 lines: 25 are the most")
         self.replace(PAGE, listing, f"\n<details>\n<summary>Long</summary>\n{listing}</details>\n\n")
-        self.replace(PAGE, "About 44 minutes: 3 to read", "About 41 minutes: 0 to read")
+        self.replace(PAGE, "About 46 minutes: 5 to read", "About 44 minutes: 3 to read")
         self.assertEqual(self.problems(), [])
 
     def test_a_table_column_without_a_heading(self):
@@ -165,31 +165,43 @@ class Times(SampleChapter):
         self.assert_finds("time", "no line before the first section")
 
     def test_figures_that_do_not_add_up(self):
-        self.replace(PAGE, STATED, STATED.replace("41", "43"))
+        self.replace(PAGE, STATED, STATED.replace("44", "43"))
         self.assert_finds("time", "43 is not the sum")
 
     def test_a_figure_that_is_off_by_more_than_a_quarter(self):
-        self.replace(PAGE, STATED, "About 32 minutes: 1 to read, 1 to run, 30 to do.")
+        self.replace(PAGE, STATED, "About 34 minutes: 3 to read, 1 to run, 30 to do.")
         self.assertEqual(self.problems(), [])
         self.replace(
-            PAGE, "32 minutes: 1 to read, 1 to run, 30", "31 minutes: 1 to read, 1 to run, 29"
+            PAGE, "34 minutes: 3 to read, 1 to run, 30", "33 minutes: 3 to read, 1 to run, 29"
         )
         self.assert_finds("time", "29 to do, but 40.0 are counted")
 
     def test_a_small_figure_may_be_off_by_a_minute(self):
-        self.replace(PAGE, STATED, "About 41 minutes: 1 to read, 0 to run, 40 to do.")
+        self.replace(PAGE, STATED, "About 43 minutes: 3 to read, 0 to run, 40 to do.")
         self.assertEqual(self.problems(), [])
-        self.replace(PAGE, "41 minutes: 1 to read, 0", "42 minutes: 0 to read, 2")
+        self.replace(PAGE, "43 minutes: 3 to read, 0", "45 minutes: 3 to read, 2")
         self.assert_finds("time", "2 to run, but 0.5 are counted")
 
     def test_an_exercise_without_minutes(self):
         self.append(PAGE, "\n## Exercise 2: Greet nobody\n")
         self.assert_finds("time", "an exercise says how long it takes")
 
-    def test_180_words_are_a_minute(self):
+    def test_150_words_are_a_minute(self):
         before = self.minutes().read
-        self.append(PAGE, "\n" + "word " * 180 + "[a *b*](first.md)<br>c `d e f`\n")
-        self.assertAlmostEqual(self.minutes().read - before, 1 + 3 / 180)
+        self.append(PAGE, "\n" + "word " * 150 + "[a *b*](first.md)<br>c `d e f`\n")
+        self.assertAlmostEqual(self.minutes().read - before, 1 + 3 / 150)
+
+    def test_playgrounds_pictures_choices_and_proofs_take_time(self):
+        for text, minutes in (
+            ('<lab-playground name="a"></lab-playground>', 3),
+            ('<lab-figure name="a">\n</lab-figure>', 1),
+            ("```mermaid\nflowchart LR\n```", 1),
+            ('<details class="choice">\n<summary></summary>\n\nRight.\n\n</details>', 0.25),
+            (f"{times.PROOF}\n{'word ' * 150}\n\n## After\n\n{'word ' * 149}", 3),
+        ):
+            before = self.minutes().sum
+            self.append(PAGE, f"\n{text}\n")
+            self.assertAlmostEqual(self.minutes().sum - before, minutes, msg=text)
 
     def test_10_lines_of_code_are_a_minute(self):
         before = self.minutes().read
@@ -206,12 +218,12 @@ class Times(SampleChapter):
             + "word " * 400
             + "\n\n```text\na\n```\n\n</details>\n",
         )
-        self.assertAlmostEqual(self.minutes().read - before.read, 3 / 180)
+        self.assertAlmostEqual(self.minutes().read - before.read, 3 / 150)
 
     def test_what_only_looks_folded_away_takes_time(self):
         before = self.minutes().read
-        self.append(PAGE, "\nThe tag `<details>` is one\n\n" + "word " * 177 + "\n")
-        self.assertAlmostEqual(self.minutes().read - before, 181 / 180)
+        self.append(PAGE, "\nThe tag `<details>` is one\n\n" + "word " * 147 + "\n")
+        self.assertAlmostEqual(self.minutes().read - before, 151 / 150)
 
     def test_the_text_of_an_exercise_belongs_to_its_minutes(self):
         before = self.minutes()
@@ -236,32 +248,32 @@ class Times(SampleChapter):
 
     def test_a_session_that_takes_more_than_90_minutes(self):
         self.replace(PAGE, "(40 minutes)", "(90 minutes)")
-        self.replace(PAGE, STATED, "About 91 minutes: 0 to read, 1 to run, 90 to do.")
-        self.assert_finds("session-time", "session 1 takes 91.0 minutes: 90 are the most")
+        self.replace(PAGE, STATED, "About 94 minutes: 3 to read, 1 to run, 90 to do.")
+        self.assert_finds("session-time", "session 1 takes 93.1 minutes: 90 are the most")
 
     def test_a_session_whose_pages_say_that_it_takes_more(self):
         self.replace(PAGE, "(40 minutes)", "(80 minutes)")
-        self.replace(PAGE, STATED, "About 91 minutes: 0 to read, 1 to run, 90 to do.")
-        self.assert_finds("session-time", "session 1 takes 91 minutes by its pages")
+        self.replace(PAGE, STATED, "About 94 minutes: 3 to read, 1 to run, 90 to do.")
+        self.assert_finds("session-time", "session 1 takes 94 minutes by its pages")
 
     def test_a_session_that_leaves_the_reader_less_than_30_minutes_of_work(self):
         self.replace(PAGE, "(40 minutes)", "(29 minutes)")
-        self.replace(PAGE, STATED, "About 31 minutes: 1 to read, 1 to run, 29 to do.")
+        self.replace(PAGE, STATED, "About 33 minutes: 3 to read, 1 to run, 29 to do.")
         self.assert_finds("session-time", "session 1 leaves 29.5 minutes")
 
     def test_the_table_names_pages_and_sessions(self):
         lines = times.table(
             times.by_session(self.root, pages_of(self.root), sessions.read(self.root))
         )
-        self.assertRegex(lines[1], r"^  first\.md +0\.\d +0\.5 +40\.0 +4\d\.\d$")
-        self.assertRegex(lines[2], r"^session 1 +0\.\d +0\.5 +40\.0 +4\d\.\d$")
+        self.assertRegex(lines[1], r"^  first\.md +2\.\d +0\.5 +40\.0 +4\d\.\d$")
+        self.assertRegex(lines[2], r"^session 1 +2\.\d +0\.5 +40\.0 +4\d\.\d$")
 
 
 class Parts(SampleChapter):
     def add_part(self, minutes: int, total: int):
-        part = f"{times.SECOND_PART}\n\n## Exercise: More ({minutes} minutes)\n\n"
+        part = f"## Part 2\n\n## Exercise: More ({minutes} minutes)\n\n"
         self.replace(PAGE, "## Self-check", part + "## Self-check")
-        self.replace(PAGE, STATED, f"About {total + 1} minutes: 0 to read, 1 to run, {total} to do.")
+        self.replace(PAGE, STATED, f"About {total + 4} minutes: 3 to read, 1 to run, {total} to do.")
 
     def test_two_parts_may_take_more_than_90_minutes_together(self):
         self.add_part(80, 120)
@@ -269,17 +281,14 @@ class Parts(SampleChapter):
 
     def test_a_second_part_that_is_too_long(self):
         self.add_part(91, 131)
-        self.assert_finds("session-time", "session 1, part 2 takes 91.")
+        self.assert_finds("session-time", "session 1, part 2 takes 93.")
 
-    def test_a_heading_in_the_contents_starts_a_part(self):
+    def test_a_page_can_start_a_part(self):
         self.add_part(5, 45)
-        self.replace("src/SUMMARY.md", "- [First]", "# Session 1, part 2\n\n- [First]")
-        self.assert_finds("session-time", "has 3 parts")
-
-    def test_a_third_part(self):
-        self.add_part(5, 45)
-        self.replace(PAGE, "## Next", f"{times.SECOND_PART}\n\n## Next")
-        self.assert_finds("session-time", "has 3 parts")
+        self.replace(PAGE, "## Next", "## Part 3\n\n## Next")
+        self.assertEqual(self.problems(), [])
+        self.replace(PAGE, "to do.", "to do. Part 2 of the session starts here.")
+        self.assert_finds("session-time", "has 4 parts")
 
 
 class Variants(SampleChapter):
@@ -291,16 +300,16 @@ class Variants(SampleChapter):
 
     def test_only_the_longer_way_counts(self):
         before = self.minutes()
-        self.add('class="on-machine"', "word " * 360)
-        self.add('class="in-browser"', "word " * 180)
+        self.add('class="on-machine"', "word " * 300)
+        self.add('class="in-browser"', "word " * 150)
         self.assertAlmostEqual(self.minutes() - before, 2)
-        self.add('class="in-browser"', "word " * 900)
+        self.add('class="in-browser"', "word " * 750)
         self.assertAlmostEqual(self.minutes() - before, 5.5, places=1)
 
     def test_only_one_language_counts(self):
         before = self.minutes()
-        self.add('data-only="cpp"', "word " * 180)
-        self.add('data-only="python typescript"', "word " * 180)
+        self.add('data-only="cpp"', "word " * 150)
+        self.add('data-only="python typescript"', "word " * 150)
         self.assertAlmostEqual(self.minutes() - before, 1)
 
     def test_an_unknown_language(self):
@@ -366,6 +375,7 @@ class SelfCheck(SampleChapter):
 
     def test_three_questions(self):
         self.drop_question(QUESTIONS[2])
+        self.replace(PAGE, "44 minutes: 3", "43 minutes: 2")
         self.assert_finds("self-check", "session 1 has 3 questions: 4 to 6")
 
     def test_seven_questions(self):
@@ -376,6 +386,7 @@ class SelfCheck(SampleChapter):
         for number in (5, 6, 7):
             text += "### " + copy.replace("dies", f"dies {number} times")
         self.write(PAGE, text + mark + rest)
+        self.replace(PAGE, "44 minutes: 3", "45 minutes: 4")
         self.assert_finds("self-check", "session 1 has 7 questions")
 
     def test_less_than_half_about_what_happens(self):

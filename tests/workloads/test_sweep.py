@@ -115,6 +115,8 @@ class Exercises(unittest.TestCase):
     @for_each_check
     def test_the_page_states_the_declared_faults(self, check):
         page = (ROOT / "src" / STATED_ON.get(check.exercise.name, check.exercise.page)).read_text()
+        if "node-api.md#every-kind-of-fault" in page:
+            page += (ROOT / "src/reference/node-api.md").read_text()
         table = check.told["statement"]
         self.assertTrue(re.search(re.escape(table) + r"(?!\n\|)", page), f"{check.exercise.page} must say:\n{table}")
 

@@ -36,10 +36,12 @@ test('the front page is usable after 1 MB, compressed [short]', TIMEOUT, async (
   await page.getByRole('button', { name: 'Kill Worker 1' }).click();
   await page.locator('lab-playground').getByText('crashed').first().waitFor();
   assert.ok(paths.has('/web/queue.wasm'), "the Worker's downloads count");
-  assert.equal(await page.locator('.language-mermaid, .diagram').count(), 0, 'scrolling would download Mermaid');
+  assert.ok(!paths.has('/web/mermaid.tiny.js'), 'the diagram must not compete with the playground');
   const bytes = [...paths].reduce((sum, path) => sum + gzipSync(readFileSync(BOOK + path)).length, 0);
   context.diagnostic(`${bytes} bytes in ${paths.size} files`);
   assert.ok(bytes <= 1e6, `${bytes} bytes`);
+  await page.locator('.language-mermaid').evaluate((source) => source.scrollIntoView());
+  await page.locator('.diagram svg').getByText('Raft').waitFor();
 });
 
 test('Mermaid loads only when a diagram nears the screen', TIMEOUT, async (context) => {

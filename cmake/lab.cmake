@@ -138,16 +138,22 @@ std::string_view @function@() { return R"lab(@text@)lab"; }
   target_include_directories(${target} PRIVATE ${CMAKE_CURRENT_SOURCE_DIR})
 endfunction()
 
-# lab_test(NAME [SLOW] SOURCES ... LINKS ...): a GoogleTest program. ctest knows each of its tests, and the program as
-# a whole, with the label `unit`: to start it once takes less time than to start it for each test. SLOW ones take a
-# minute to compile or to run; their label is `slow`. Without all of the tests' libraries (a machine where only
-# ./lab up has been) there are no tests; ./lab test installs them and configures again.
+# lab_test(NAME [SLOW | CORE] SOURCES ... LINKS ...): a GoogleTest program. ctest knows each of its tests, and the whole
+# program, with the label `unit`: to start it once takes less time than to start it for each test. SLOW ones take a
+# minute to compile or to run; their label is `slow`. CORE marks a core's main tests, which the part `cores` also runs,
+# with only the packages of ./lab up. The other programs exist once ./lab test unit has installed their libraries.
 function(lab_test name)
-  if(LAB_SIM_ONLY OR LAB_PROGRAMS_ONLY OR NOT GTest_FOUND OR NOT rapidcheck_FOUND)
+  cmake_parse_arguments(arg "SLOW;CORE" "" "SOURCES;LINKS" ${ARGN})
+  if(NOT TARGET unit_main OR NOT (arg_CORE OR rapidcheck_FOUND))
     return()
   endif()
-  cmake_parse_arguments(arg "SLOW" "" "SOURCES;LINKS" ${ARGN})
   lab_program(${name} SOURCES ${arg_SOURCES} LINKS ${arg_LINKS} unit_main)
+  if(arg_CORE)
+    add_dependencies(core_tests ${name})
+    if(NOT CMAKE_BUILD_TYPE STREQUAL Debug)  # there, the flag would only exclude it from the precompiled header
+      lab_leave_unoptimized(${name})
+    endif()
+  endif()
   gtest_discover_tests(${name} DISCOVERY_TIMEOUT 120)
   set(kind unit)
   if(arg_SLOW)
@@ -182,14 +188,15 @@ if(NOT LAB_SIM_ONLY)
 endif()
 if(NOT LAB_SIM_ONLY AND NOT LAB_PROGRAMS_ONLY)
   add_custom_target(unit_tests)  # what lab_test() names, and what they need
+  add_custom_target(core_tests)
   enable_testing()
   include(GoogleTest)
   find_package(GTest)
   find_package(rapidcheck QUIET)
   if(NOT GTest_FOUND OR NOT rapidcheck_FOUND)
-    message(STATUS "No tests: GoogleTest or RapidCheck is missing. On Debian: apt install libgtest-dev libgmock-dev "
-      "librapidcheck-dev")
-  else()
+    message(STATUS "Most unit tests need GoogleTest and RapidCheck, which ./lab test unit installs")
+  endif()
+  if(GTest_FOUND)
     add_library(unit_main STATIC EXCLUDE_FROM_ALL ${PROJECT_SOURCE_DIR}/tests/unit_main.cpp)
     target_link_libraries(unit_main PUBLIC GTest::gtest)
   endif()

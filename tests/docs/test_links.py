@@ -1,18 +1,15 @@
 """The links of the Markdown files outside the book lead somewhere."""
 
 import re
-import subprocess
 import unittest
 from pathlib import Path
 
-ROOT = Path(__file__).resolve().parents[2]
+from documents import ROOT, documents
 
 
 def pages_beside_the_book() -> list[Path]:
     """Every Markdown file of the project but those of the book, which has a check of its own."""
-    command = ["git", "ls-files", "-z", "--cached", "--others", "--exclude-standard", "*.md", ":!src"]
-    names = subprocess.check_output(command, cwd=ROOT, text=True).split("\0")
-    return sorted(ROOT / name for name in names if (ROOT / name).is_file())
+    return [page for page in documents() if not page.is_relative_to(ROOT / "src")]
 
 
 def heading_anchors(page: Path) -> set[str]:

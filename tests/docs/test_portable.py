@@ -7,8 +7,7 @@ import subprocess
 import unittest
 from pathlib import Path
 
-ROOT = Path(__file__).resolve().parents[2]
-NOT_OURS = {"book", "build", "dist", "my", "node_modules"}
+from documents import ROOT, documents
 
 LINUX_ONLY = {
     "free", "getent", "ip", "md5sum", "nproc", "numfmt", "pidof", "setsid", "sha1sum", "sha256sum", "shuf", "ss",
@@ -86,9 +85,7 @@ def only_inside(text: str, open_ports: set[str]) -> list[str]:
 
 class Portable(unittest.TestCase):
     def test_every_printed_command(self):
-        folders = [one for one in ROOT.glob("[!.]*") if one.is_dir() and one.name not in NOT_OURS]
-        pages = [*ROOT.glob("*.md"), *(page for folder in folders for page in folder.rglob("*.md"))]
-        scripts = {page: scripts_in(page.read_text()) for page in pages if "node_modules" not in page.parts}
+        scripts = {page: scripts_in(page.read_text()) for page in documents()}
         scripts |= {file: typed_in(file.read_text()) for file in ROOT.glob("src/generated/*.txt")}
         self.assertGreater(sum(map(len, scripts.values())), 300)
         for file, own in scripts.items():

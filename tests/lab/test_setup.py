@@ -207,7 +207,7 @@ class Asking(Machine):
 
     def test_every_way_to_choose_parts_installs_what_they_need(self):
         names = subprocess.check_output([ROOT / "tools/test/run", "--all", "--names"], text=True).split()
-        self.assertEqual(self.planned_for("--all", "--resume", "--within", "5"), self.planned_for(*names))
+        self.assertEqual(self.planned_for("--all", "--resume"), self.planned_for(*names))
         required = subprocess.check_output([ROOT / "tools/test/run", "--required", "--names"], text=True).split()
         self.assertEqual(self.planned_for("--required"), self.planned_for(*required))
         self.assertLess(self.planned_for("--required"), self.planned_for("--all"))
@@ -216,6 +216,7 @@ class Asking(Machine):
         planned = self.planned_for("--changed", "main")
         self.assertIn("librapidcheck-dev", planned)
         self.assertNotIn("chromium", planned)
+        self.assertEqual(self.planned_for("--all", "--resume", "--within", "5"), planned)
 
     def test_a_list_of_the_parts_installs_nothing(self):
         self.stub("python3", "exit 0")
@@ -225,10 +226,10 @@ class Asking(Machine):
         shown = self.lab("test", "tidy", "threads", "fuzz").stderr
         self.assertIn("packages for: build clang exercise grpc style unit", shown)
 
-    def test_the_quick_parts_need_no_browser_and_no_webassembly(self):
+    def test_the_quick_parts_need_no_linter_no_browser_and_no_webassembly(self):
         asked = self.lab("test").stderr
-        self.assertIn("clang-19", asked)
-        for package in ["chromium", "wasi-libc", "qemu-user", "debootstrap"]:
+        self.assertIn("libgtest-dev", asked)
+        for package in ["clang", "shellcheck", "ruff", "chromium", "wasi-libc", "qemu-user", "debootstrap"]:
             self.assertNotIn(package, asked)
 
     def test_only_the_bench_of_the_queue_installs_its_rivals(self):

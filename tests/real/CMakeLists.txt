@@ -52,12 +52,9 @@ foreach(module IN LISTS modules)
     WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
   set_tests_properties(real.${name} PROPERTIES LABELS "${labels}" ENVIRONMENT LAB_REAL_BUILD=${CMAKE_BINARY_DIR})
 endforeach()
-# The label `clusters` has one test of each system in which a node is killed.
-foreach(test IN ITEMS
-    test_crash.Crashes.test_kill_9_at_any_moment_loses_nothing_that_was_acknowledged
-    test_store.Copies.test_the_highest_leads_and_nothing_is_lost
-    test_chat.People.test_outlive_the_broker
-    test_cluster.Crashes.test_a_leader_that_is_killed_is_replaced_and_nothing_acknowledged_is_lost)
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS clusters.txt)
+file(STRINGS clusters.txt cluster_tests REGEX "^[^#]")
+foreach(test IN LISTS cluster_tests)
   add_test(NAME clusters.${test} COMMAND ${Python3_EXECUTABLE} -B ../run_unittest ${test}
     WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
   set_tests_properties(clusters.${test} PROPERTIES LABELS clusters ENVIRONMENT LAB_REAL_BUILD=${CMAKE_BINARY_DIR})

@@ -133,6 +133,16 @@ class People(ChatTest):
         ann.say("again")
         ann.wait_to_hear("saved", "again")
 
+    def test_a_client_that_disconnects_goes_offline_and_the_others_continue(self):
+        ann = Member(self, [self.one], "Ann")
+        bob = WebSocket(self.one.address, timeout=GIVE_UP_AFTER_S)
+        bob.send(json.dumps({"type": "join", "room": "alps", "name": "Bob"}).encode())
+        wait_for(lambda: ann.people() == ["Ann", "Bob"], "both on the list")
+        bob.close()
+        wait_for(lambda: ann.people() == ["Ann"], "Bob to be offline")
+        ann.say("still here")
+        ann.wait_to_hear("still here")
+
     def test_are_gone_when_their_server_is(self):
         ann, _ = Member(self, [self.one], "Ann"), Member(self, [self.two], "Bob")
         wait_for(lambda: ann.people() == ["Ann", "Bob"], "both on the list")

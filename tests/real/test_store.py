@@ -117,6 +117,24 @@ class Copies(StoreTest):
         self.assertEqual(alone.put("a", "2", "?level=all"), "unknown")
         self.assertEqual(alone.get_when_heard("a"), b"2")  # it was made where it could be
 
+    def test_a_quorum_write_waits_for_a_second_replica(self):
+        self.nodes[3].put_until_done("a", "1")
+        self.nodes[1].pause()
+        self.nodes[2].pause()
+        self.assertIn(self.nodes[3].put("a", "2"), ("unknown", "no_leader", "too_few_nodes"))
+
+    def test_one_replica_may_be_stale_but_a_quorum_is_not(self):
+        self.nodes[3].put_until_done("a", "old", "?level=all")
+        self.kill(1)
+        self.nodes[3].put_until_done("a", "new")
+        self.kill(2)
+        self.kill(3)
+        self.start_node(1)
+        self.assertEqual(self.nodes[1].get("a", "?level=one"), b"old")
+        self.assertEqual(self.nodes[1].get("a"), "too_few_nodes")
+        self.start_node(2)
+        self.assertEqual(self.nodes[1].get_when_heard("a"), b"new")
+
     def test_what_cannot_be_is_refused_in_words(self):
         node = self.nodes[1]
         for query in ("?level=two", "?at-least=8", "?at-least=-1.2", "?lvl=one", "?level=one&level=all"):

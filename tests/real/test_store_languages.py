@@ -6,7 +6,7 @@ import unittest
 
 import test_store
 import test_store_operations
-from realtest import BUILD, wait_for
+from realtest import BUILD, RealTest, free_port, wait_for
 from test_other_clients import find_node
 
 PYTHON = f"'{sys.executable}' -B '{test_store.EXAMPLE}/node.py'"
@@ -24,6 +24,19 @@ class InTypeScript(test_store.Copies, test_store_operations.Procedures):
     def setUp(self):
         self.flags = ("--core", typescript())
         super().setUp()
+
+
+class OneNode(RealTest):
+    def test_the_first_stage_serves_reads_and_writes(self):
+        for program, file in ((sys.executable, "store.py"), (find_node(), "store.ts")):
+            with self.subTest(file):
+                core = f"'{program}' '{test_store.EXAMPLE}/stages/1-one-node/{file}'"
+                place = ("--id", 1, "--port", 0, "--peers", f"1=127.0.0.1:{free_port()}")
+                node = test_store.Node(test_store.NODE, *place, "--data-dir", self.folder / file, "--core", core)
+                self.addCleanup(node.clean_up)
+                node.wait_until_it_listens()
+                node.put_until_done("alps", "lake.jpg")
+                self.assertEqual((node.get("alps"), node.get("coast")), (b"lake.jpg", "no_such_key"))
 
 
 class Dashboard(test_store.StoreTest):

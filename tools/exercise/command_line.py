@@ -115,6 +115,7 @@ def read_flags(words: list[str], names: list[str], stage_names: list[str]) -> ar
     one.add_argument("names", metavar="NAME", nargs="*", help="only these exercises")
     one.add_argument("--seeds", type=int, default=200, help="per correct answer; default: %(default)s")
     one.add_argument("--short", action="store_true", help="only the starters and the solutions")
+    one.add_argument("--sample", type=int, metavar="N", help="only N exercises, which the commit's hash picks")
     one.add_argument("--topics", nargs="+", default=[], metavar="SYSTEM", help="only these systems or workloads")
     one.add_argument("--slice", choices=prove.SLICES, default="1/1", help="K/3 is the Kth language; for ./lab test")
     add_language(one, None, "all")
@@ -197,6 +198,8 @@ def run(words: list[str]) -> int:
             return commands.show(flags.stage, flags.language, flags.names)
         case "prove":
             languages = [flags.language] if flags.language else prove.SLICES[flags.slice]
+            if flags.sample:
+                flags.names = prove.sample_of(flags.names or list(exercises), flags.sample, prove.current_commit())
             return prove.prove(flags.seeds, flags.names, languages, flags.short, flags.topics)
         case "export":
             print(json.dumps(export.export()))

@@ -4,7 +4,6 @@ import difflib
 import os
 import random
 import resource
-import subprocess
 import sys
 import tempfile
 from collections import Counter
@@ -17,6 +16,7 @@ import check
 import commands
 from answers import Answer
 from exercises import Exercise, read_exercises
+from prove import current_commit
 from python_mutants import Mutant, mutants_of
 from stages import ROOT
 
@@ -160,8 +160,7 @@ def sample_of(exercises: list[Exercise], commit: str) -> list[tuple[Exercise, in
 
 def test_sample(only_list: bool) -> int:
     """Returns the exit status."""
-    commit = subprocess.run(["git", "rev-parse", "HEAD"], cwd=ROOT, capture_output=True, text=True, check=False).stdout
-    sample = sample_of(list(python_exercises().values()), commit)
+    sample = sample_of(list(python_exercises().values()), current_commit())
     if not only_list:
         prepare([exercise for exercise, _, _ in sample])
     survivors = 0

@@ -1,6 +1,8 @@
 """Verifies the exercises themselves: each stage, starter and answer must behave as declared."""
 
 import os
+import random
+import subprocess
 from collections.abc import Callable, Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, replace
@@ -40,6 +42,16 @@ def prove(seeds: int, names: Sequence[str] = (), languages: Sequence[str] = LANG
         count += 1
     print(f"problems: {count}" if count else "every stage and answer behaves as declared")
     return 1 if count else 0
+
+
+def current_commit() -> str:
+    return subprocess.run(["git", "rev-parse", "HEAD"], cwd=ROOT, capture_output=True, text=True, check=False).stdout
+
+
+def sample_of(names: list[str], size: int, commit: str) -> list[str]:
+    """Neighbors in the book, because they share the harnesses that take most of the time to compile."""
+    first = random.Random(commit).randrange(len(names))
+    return (names[first:] + names[:first])[:size]
 
 
 def missing_in_python(exercise: Exercise) -> Iterator[str]:

@@ -14,7 +14,8 @@ from files import is_test, written_in
 
 ROOT = Path(__file__).resolve().parents[2]
 PYTHON_TOOLS = ROOT / ".lab/tests/bin"
-NODE_TOOLS = ROOT / "node_modules/.bin"
+BIOME = ROOT / "tools/lint/node_modules/.bin/biome"
+TSC = ROOT / "node_modules/.bin/tsc"
 # What the Python in a directory imports from others.
 IMPORTED = {
     "tools/lint": ("tools/test/*.py", "tools/tidy/older_files.py"),
@@ -55,7 +56,7 @@ def ruff(paths: set[Path]) -> Iterator[str]:
 
 def biome(paths: set[Path]) -> Iterator[str]:
     if chosen := written_in(paths, "typescript", "javascript"):
-        yield findings_of(NODE_TOOLS / "biome", "lint", "--error-on-warnings", "--colors=off", *chosen)
+        yield findings_of(BIOME, "lint", "--error-on-warnings", "--colors=off", *chosen)
 
 
 def mypy(paths: set[Path]) -> Iterator[str]:
@@ -93,7 +94,7 @@ def tsc(paths: set[Path]) -> Iterator[str]:
     with tempfile.TemporaryDirectory() as directory:
         project = Path(directory) / "tsconfig.json"
         project.write_text(json.dumps({"compilerOptions": options, "files": [str(p.absolute()) for p in chosen]}))
-        output = findings_of(NODE_TOOLS / "tsc", "--pretty", "false", "-p", project)
+        output = findings_of(TSC, "--pretty", "false", "-p", project)
     # tsc also reports on imported files, which may be exempt.
     for finding in re.split(r"\n(?=\S)", output):
         place = re.match(r"(.+?\.[cm]?[jt]s)\(\d+,\d+\): ", finding)

@@ -1,4 +1,4 @@
-# What ./lab test, fmt and tidy add to environment.yml. It stands in for the sets unit, clang and style of packages.txt.
+# What ./lab test unit, fmt and tidy add to environment.yml. It stands in for the sets unit, clang and style of packages.txt.
 channels:
   - conda-forge
   - nodefaults

@@ -7,9 +7,9 @@ sets_of_tests() { # sets_of_tests ARGUMENTS... of ./lab test
   case $flags in
     *' --help '* | *' -h '* | *' --names '*) return ;;
     *' --list '*) echo unit && return ;; # without these libraries, CMake does not know the tests' targets
-    *' --changed'[\ =]*)
+    *' --changed'[\ =]* | *' --all '*--within[\ =]* | *' --within'[\ =]*' --all '*)
       echo unit
-      [ "${way:-}" = container ] || return 0 # tools/test sets up each part that it selects; an image cannot grow
+      [ "${way:-}" = container ] || return 0 # tools/test sets up each part when it starts; an image cannot grow
       flags=' --all ' && set --
       ;;
   esac

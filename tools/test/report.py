@@ -19,13 +19,18 @@ def painted(text: str, code: str) -> str:
     return f"\033[{code}m{text}\033[0m" if sys.stdout.isatty() and not os.environ.get("NO_COLOR") else text
 
 
+def counted(number: int, noun: str) -> str:
+    return f"{number} {noun}{'' if number == 1 else 's'}"
+
+
 def show_start(part: Part) -> None:
     say(f"{painted(part.label, BOLD)}: {part.about} ...")
 
 
 def show_outcome(outcome: Outcome) -> None:
     verdict = f"{outcome.verdict:<8}" if outcome.verdict == "passed" else painted(f"{outcome.verdict:<8}", RED)
-    say(f"  {outcome.part.label:<14} {verdict} {duration(outcome.seconds):>12}  {printable(outcome.reason)}")
+    detail = printable(outcome.reason) or (counted(outcome.tests, "test") if outcome.tests else "")
+    say(f"  {outcome.part.label:<14} {verdict} {duration(outcome.seconds):>12}  {detail}")
 
 
 def show_failure(part: Part) -> None:
@@ -39,7 +44,10 @@ def show_summary(outcomes: list[Outcome], has_forbidden_skip: bool, seconds: flo
         show_outcome(outcome)
         for name, reason in outcome.skipped_tests.items():
             print(printable(f"    skipped {name}: {reason}"))
-    print(f"  {'together':<23} {duration(seconds):>12}")
+    tests = counted(sum(outcome.tests for outcome in outcomes), "test")
+    print(f"  {'together':<23} {duration(seconds):>12}  {tests} in {counted(len(outcomes), 'part')}")
+    if outcomes and all(outcome.part.quick for outcome in outcomes):
+        print("To check more, with sanitizers, linters and a browser: ./lab test --required")
     if has_forbidden_skip:
         print("A skip counts as a failure here, unless --may-lack names the capability it needs.")
     verdicts = [outcome.verdict for outcome in outcomes]

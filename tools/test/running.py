@@ -9,6 +9,7 @@ import time
 from dataclasses import dataclass, field
 from pathlib import Path
 
+from counts import tests_in
 from parts import Part
 from progress import Progress, last_lines
 
@@ -24,6 +25,7 @@ class Outcome:
     verdict: str = "passed"  # or failed, or skipped
     reason: str = ""  # why it was skipped, or which command failed
     seconds: float = 0
+    tests: int = 0
     out_of_time: bool = False
     skipped_tests: dict[str, str] = field(default_factory=dict)  # the reason for each name
 
@@ -90,7 +92,9 @@ def run_part(part: Part, since: str, deadline: float) -> Outcome:
     skips_of(part).write_bytes(b"")
     progress = Progress(part.name, log)
     for command in part.command_lines(since):
+        size_before = log.stat().st_size
         status = run_command(command, part, progress, deadline)
+        outcome.tests += tests_in(last_lines(log, log.stat().st_size - size_before))
         if status is None:
             outcome.verdict, outcome.out_of_time = "skipped", True
             outcome.reason = f"stopped at the time limit: run ./lab test {part.label}"

@@ -10,11 +10,6 @@ def commit_number() -> int:
     return int(git("rev-parse", "HEAD"), 16)
 
 
-def required(parts: list[Part]) -> list[Part]:
-    """Of a part with slices, the commit's hash picks one."""
-    return [part.in_slices()[commit_number() % part.slices] for part in parts if part.required]
-
-
 def affected(parts: list[Part], inputs: Inputs, changed: set[str]) -> list[Part]:
     """Each with only the topics that are affected. Cheapest first."""
     found = []

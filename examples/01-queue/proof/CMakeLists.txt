@@ -21,7 +21,7 @@ lab_any_core_simulator(queue queue.hpp Queue)
 lab_stage_simulators(queue queue Queue)
 lab_torture(queue NODE queue_broker SOURCES torture.cpp LINKS queue_http queue_any_sim)
 
-lab_test(queue_test
+lab_test(queue_test CORE
   SOURCES queue_test.cpp queue_retry_test.cpp queue_key_test.cpp queue_limits_test.cpp
           queue_snapshot_test.cpp client_test.cpp client_worker_test.cpp
   LINKS queue_core)

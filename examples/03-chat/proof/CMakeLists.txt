@@ -19,7 +19,7 @@ lab_any_core_simulator(chat chat.hpp Chat)
 lab_stage_simulators(chat chat Chat)
 lab_torture(chat NODE chat_node SOURCES torture.cpp LINKS chat_proof wire_json)
 
-lab_test(chat_messages_test SOURCES messages_test.cpp sessions_test.cpp rooms_test.cpp client_test.cpp
+lab_test(chat_messages_test CORE SOURCES messages_test.cpp sessions_test.cpp rooms_test.cpp client_test.cpp
   LINKS chat_core wire_json)
 lab_test(chat_http_test SOURCES http_test.cpp LINKS chat_http)
 lab_test(chat_rules_test SLOW SOURCES rules_test.cpp LINKS chat_any_sim)

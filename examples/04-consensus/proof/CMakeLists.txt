@@ -22,7 +22,7 @@ lab_any_core_simulator(raft)
 lab_stage_simulators(raft node Node)
 lab_torture(raft NODE raft_node SOURCES torture.cpp torture_checker.cpp etcd_api.cpp LINKS raft_http raft_rules)
 
-lab_test(raft_test SOURCES raft_test.cpp raft_snapshot_test.cpp raft_members_test.cpp kv_test.cpp
+lab_test(raft_test CORE SOURCES raft_test.cpp raft_snapshot_test.cpp raft_members_test.cpp kv_test.cpp
          operations_test.cpp client_test.cpp LINKS raft_core)
 lab_test(raft_founding_test SOURCES founding_test.cpp LINKS raft_core)
 lab_test(raft_sound_test SOURCES sound_test.cpp LINKS raft_core rapidcheck rapidcheck_gtest)

@@ -1,5 +1,6 @@
 """Compares the transcripts that a change of files can have made wrong. tools/book/changed runs this."""
 
+import os
 import re
 import signal
 import sys
@@ -20,6 +21,14 @@ def transcripts_of(root: Path, changed: set[Path]) -> list[str]:
     return sorted(names.intersection(captures.names(root)))
 
 
+def report_skipped(names: list[str]) -> None:
+    """The summary of ./lab test lists the lines of the file LAB_SKIPS."""
+    line = f"{' '.join(names)}\tnot started, for lack of time: run ./lab test book"
+    print(line)
+    with open(os.environ.get("LAB_SKIPS", os.devnull), "a", encoding="utf-8") as skips:
+        print(line, file=skips)
+
+
 def main(root: Path, changed: set[Path], minutes: float, turn: int) -> int:
     deadline = time.monotonic() + 60 * minutes
     names = transcripts_of(root, changed)
@@ -28,7 +37,7 @@ def main(root: Path, changed: set[Path], minutes: float, turn: int) -> int:
     problems = []
     for number, name in enumerate(names):
         if time.monotonic() > deadline:
-            print(f"out of time; ./lab test book also runs: {' '.join(names[number:])}")
+            report_skipped(names[number:])
             break
         print(f"transcript {number + 1} of {len(names)}: {name}", flush=True)
         problems += capturing.check_one(root, name, live=True)

@@ -373,6 +373,12 @@ class Claims(TestCase):
         claims = list(prove.claims_of(10))
         self.assertEqual(len({claim.name for claim in claims if claim.files()}), len(claims))
 
+    def test_a_sample_has_a_fixed_size_and_reaches_every_exercise_over_many_commits(self):
+        names = list("abcdefghij")
+        samples = [set(prove.sample_of(names, 3, str(commit))) for commit in range(50)]
+        self.assertEqual({len(sample) for sample in samples}, {3})
+        self.assertEqual(set.union(*samples), set(names))
+
     def test_prove_builds_equal_code_once_and_continues_after_a_problem(self):
         def built(answers):
             return build.Built("error: no" if any("1-fifo" in one.folder.name for one in answers) else "")

@@ -16,6 +16,7 @@ minutes 1
 run test ! -e broken
 """
 LAB = f"""#!/bin/bash
+while [ "$1" != test ]; do shift; done
 shift
 test ! -e cannot-install && exec "{ROOT}/tools/test/run" ${{*/--yes}}
 """

@@ -261,16 +261,23 @@ class TimeLimit(Checkout):
         order = self.started("--all", "--resume", "--within", "60")
         self.assertEqual(order, ["pages", "scripts:1/2", "scripts:2/2", "everything"])
 
-    def test_where_nothing_is_remembered_the_commit_picks_the_first_part_and_the_required_slice(self):
-        firsts, slices = set(), set()
+    def test_where_nothing_is_remembered_the_commit_picks_the_first_part(self):
+        firsts = set()
         for _ in range(60):
-            self.commit({"tools/test/parts.txt": PARTS + "required\n"})
+            self.commit({})
             firsts.add(next(iter(self.states("--all", "--resume", "--within", "60"))))
-            slices.update(self.run_parts("--required", "--names")[1].split())
-            if len(firsts) > 1 and len(slices) > 1:
+            if len(firsts) > 1:
                 break
         self.assertGreater(len(firsts), 1)
-        self.assertEqual(slices, {"scripts:1/2", "scripts:2/2"})
+
+    def test_a_required_part_runs_all_its_slices(self):
+        self.commit({"tools/test/parts.txt": PARTS + "required\n"})
+        self.assertEqual(self.started("--required"), ["scripts"])
+
+    def test_only_a_part_that_starts_is_set_up(self):
+        self.commit({"lab": '#!/bin/sh\necho "$@" >>../calls\n'})
+        self.run_parts("--all", "--within", "1")
+        self.assertEqual(re.findall(r"--set-up (\S+)", (self.home / "calls").read_text()), ["pages"])
 
 
 class OurParts(unittest.TestCase):
@@ -288,7 +295,7 @@ class OurParts(unittest.TestCase):
         parts = self.our_parts
         text = (ROOT / "tools/test/parts.txt").read_text()
         self.assertEqual(re.findall(r"(?m)^part (\S+) .*\nminutes ", text), [part.name for part in parts])
-        self.assertLess(sum(part.in_slices()[0].minutes for part in parts if part.quick or part.required), 55)
+        self.assertLess(sum(part.minutes for part in parts if part.quick or part.required), 55)
 
     def readers(self, file):
         """The parts that a change of the file selects."""

@@ -34,6 +34,23 @@ class Summary(Project):
         self.assertEqual(status, 0)
         self.assertTrue(shown.endswith("\n1 passed, 0 failed, 0 skipped\n"))
 
+    def test_the_summary_counts_each_test_once_and_names_the_next_command(self):
+        self.write({
+            "tools/test/parts.txt": "part a\nrun cat ctest\nrun cat unittest\npart b\nrun cat node\nrun cat gtest\n",
+            "ctest": "Ran 1 test in 0.1s\n50% tests passed, 1 tests failed out of 2\n",
+            "unittest": "Ran 30 tests in 0.1s\n",
+            "node": "\N{INFORMATION SOURCE} tests 200\n" * 2,
+            "gtest": "[==========] 5000 tests from 3 test suites ran. (1 ms total)\n",
+        })
+        self.assertRegex(self.run_parts()[1], r"(?s)Summary.* 32 tests\n.* 5432 tests in 2 parts\n.*test --required")
+
+    def test_transcripts_that_get_no_time_are_named_and_fail_nothing(self):
+        script = f"echo tools/book/captures/late.txt | PYTHONPATH='{ROOT}/tools/book' python3 -m book_check.changes 0 0"
+        self.write({"tools/test/parts.txt": f'part a x\nrun sh -c "{script}"\n', "tools/book/captures/late.txt": ""})
+        status, shown = self.run_parts("--fail-on-skip")
+        self.assertEqual(status, 0, shown)
+        self.assertIn("skipped late: not started, for lack of time: run ./lab test book", shown)
+
     def test_a_system_adds_commands_to_a_part(self):
         (self.root / "examples/01-toy").mkdir(parents=True)
         (self.root / "examples/01-toy/parts.txt").write_text("part good\nrun false\n")

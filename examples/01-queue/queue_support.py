@@ -5,6 +5,7 @@ line protocol of src/reference/any-language.md. All times are in milliseconds.
 """
 
 import base64
+import importlib
 import json
 import os
 import random
@@ -457,16 +458,24 @@ class _Adapter(Core):
 
 
 def serve(core_class: type[Broker] | type[Core]) -> None:
-    """Answers the host's lines on standard input. In a terminal, prints how to start a host instead."""
+    """With flags, runs as a server on the small host. Otherwise answers another host's lines on standard input."""
+    def new_core(config: Json, seed: int) -> Core:
+        return _Adapter(core_class, config, seed) if issubclass(core_class, Broker) else core_class(config, seed)
+
+    if len(sys.argv) > 1:
+        sys.path.append(sys.path.pop(0))  # search this folder last, because queue.py hides Python's own module queue
+        sys.path.append(os.path.realpath(f"{__file__}/../../../examples"))
+        importlib.import_module("small_host.queue_adapter").main(lambda config, seed: new_core(config, seed).answer)
+        return
     if sys.stdin.isatty():
-        command = shlex.quote(shlex.join(["python3", os.path.abspath(sys.argv[0])]))
-        sys.exit(f"This core needs a host. To run it in a broker, with workers:\n  ./lab up queue --core {command}")
+        command = shlex.join(["python3", os.path.abspath(sys.argv[0])])
+        sys.exit(f"This is a broker. Start it as a server:\n  {command} --port 4100\n"
+                 f"Or run it with workers and a dashboard:\n  ./lab up queue --core {shlex.quote(command)}")
     answers, sys.stdout = sys.stdout, sys.stderr  # print() in a handler must not corrupt the protocol
     decode, encode = json.JSONDecoder().raw_decode, json.JSONEncoder(check_circular=False).encode  # the fast paths
     for text in sys.stdin.buffer:
         line, _ = decode(text.decode())
         if "config" in line:  # the first line, and the first after each crash
-            config, seed = line["config"], int(line["seed"])
-            core = _Adapter(core_class, config, seed) if issubclass(core_class, Broker) else core_class(config, seed)
+            core = new_core(line["config"], int(line["seed"]))
         answers.write(encode(core.answer(line)) + "\n")
         answers.flush()

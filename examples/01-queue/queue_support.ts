@@ -347,10 +347,25 @@ class Adapter extends Core {
 
 const isBroker = (Served: object): Served is typeof Broker => Object.prototype.isPrototypeOf.call(Broker, Served);
 
-/** Answers the host's lines on standard input. In a terminal, prints how to start a host instead. */
+async function runAlone(newCore: (config: Config, seed: bigint) => Core): Promise<void> {
+  const host = await import(new URL("../../examples/small_host/queue_adapter.ts", import.meta.url).href);
+  await host.main((config: Config, seed: bigint) => {
+    const core = newCore(config, seed);
+    return (line: Line) => core.answer(line);
+  });
+}
+
+/** With flags, runs as a server on the small host. Otherwise answers another host's lines on standard input. */
 export function serve(Served: typeof Broker | (new (config: Config, seed: bigint) => Core)): void {
+  const newCore = (config: Config, seed: bigint) =>
+    isBroker(Served) ? new Adapter(Served, config, seed) : new Served(config, seed);
+  if (process.argv.length > 2) {
+    void runAlone(newCore);
+    return;
+  }
   if (process.stdin.isTTY) {
-    console.error("This core needs a host. To run it in a broker, with workers:");
+    console.error(`This is a broker. Start it as a server:\n  node "${process.argv[1]}" --port 4100`);
+    console.error("Or run it with workers and a dashboard:");
     console.error(`  ./lab up queue --core 'node "${process.argv[1]}"'`);
     process.exit(1);
   }
@@ -361,10 +376,7 @@ export function serve(Served: typeof Broker | (new (config: Config, seed: bigint
   createInterface({ input: process.stdin }).on("line", (text) => {
     const line: Line = JSON.parse(text);
     // The first line, and the first after each crash.
-    if (line.config) {
-      const seed = BigInt(line.seed ?? 0);
-      core = isBroker(Served) ? new Adapter(Served, line.config, seed) : new Served(line.config, seed);
-    }
+    if (line.config) core = newCore(line.config, BigInt(line.seed ?? 0));
     process.stdout.write(`${JSON.stringify(core?.answer(line))}\n`);
   });
 }

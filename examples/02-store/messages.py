@@ -1,5 +1,7 @@
 """Versions, entries and disk positions for node.py. core/messages.hpp describes them in full."""
 
+import json
+from collections.abc import Callable
 from dataclasses import dataclass
 from typing import Any
 
@@ -58,3 +60,12 @@ def from_line(told: Json) -> Any:
 
 def to_line(version: Version) -> Json:
     return {"epoch": str(version.epoch), "number": str(version.number)}
+
+
+def with_plain_json(answer: Callable[[Json], Json]) -> Callable[[Json], Json]:
+    """Wraps a node for the small host, which passes plain JSON and knows nothing of the class Version."""
+    def step(line: Json) -> Any:
+        result = answer(json.loads(json.dumps(line), object_hook=from_line))
+        return json.loads(json.dumps(result, default=to_line))
+
+    return step

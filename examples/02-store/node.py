@@ -15,13 +15,11 @@ from typing import Any
 import messages
 from messages import BANNED, NEVER, UNSEEN, Entry, Json, Version, can_follow, fingerprint_of, size_of
 
-HELP = """One node of the store, in Python. It needs a host, which provides its disk and network.
-Run it in the simulator, or as three real nodes:
-  ./lab sim store --core 'python3 examples/02-store/node.py' --seeds 0..19
+HELP = """One node of the store, in Python. Start three, each in its own terminal, with --id 1, 2 and 3:
+  python3 examples/02-store/node.py --id 1 --peers 1=127.0.0.1:4211,2=127.0.0.1:4212,3=127.0.0.1:4213
+Or run three with a dashboard, or check it in the simulator:
   ./lab up store --core 'python3 examples/02-store/node.py'
-Or start each node in its own terminal, with --id 1, 2 and 3:
-  build/release/examples/02-store/node --core 'python3 examples/02-store/node.py' --id 1 \\
-    --peers 1=127.0.0.1:4211,2=127.0.0.1:4212,3=127.0.0.1:4213"""
+  ./lab sim store --core 'python3 examples/02-store/node.py' --seeds 0..19"""
 
 MS = 1000  # times are in microseconds; on a line they are strings, as all numbers of 64 bits are
 
@@ -585,7 +583,8 @@ class Node:
 
 def main() -> None:
     if len(sys.argv) > 1:
-        return print(HELP)
+        from store_support import run_alone
+        return run_alone(lambda config, seed: messages.with_plain_json(Node(config, str(seed)).answer))
     if sys.stdin.isatty():
         sys.exit(HELP)
     node = Node({"self": 0, "members": []})

@@ -7,13 +7,11 @@
 import type { Entry, Position, Version } from "./messages.ts";
 import { banned, bytesOf, canFollow, compare, fingerprintOf, linesOf, never, sizeOf, unseen } from "./messages.ts";
 
-const HELP = `One node of the store, in TypeScript. It needs a host, which provides its disk and network.
-Run it in the simulator, or as three real nodes:
-  ./lab sim store --core 'node examples/02-store/node.ts' --seeds 0..19
+const HELP = `One node of the store, in TypeScript. Start three, each in its own terminal, with --id 1, 2 and 3:
+  node examples/02-store/node.ts --id 1 --peers 1=127.0.0.1:4211,2=127.0.0.1:4212,3=127.0.0.1:4213
+Or run three with a dashboard, or check it in the simulator:
   ./lab up store --core 'node examples/02-store/node.ts'
-Or start each node in its own terminal, with --id 1, 2 and 3:
-  build/release/examples/02-store/node --core 'node examples/02-store/node.ts' --id 1 \\
-    --peers 1=127.0.0.1:4211,2=127.0.0.1:4212,3=127.0.0.1:4213`;
+  ./lab sim store --core 'node examples/02-store/node.ts' --seeds 0..19`;
 
 type Json = Record<string, any>;
 type Caller = { session: string; request: string } | { node: number; number: string };
@@ -586,7 +584,13 @@ class Node {
 }
 
 async function main(): Promise<void> {
-  if (process.argv.length > 2) return console.log(HELP);
+  if (process.argv.length > 2) {
+    const host = await import("../small_host/store_adapter.ts");
+    return host.main((config, seed) => {
+      const node = new Node(config, String(seed));
+      return (line) => node.answer(line);
+    });
+  }
   if (process.stdin.isTTY) {
     process.exitCode = 1;
     return console.error(HELP);

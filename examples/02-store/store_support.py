@@ -5,6 +5,7 @@ protocol of src/reference/any-language.md. The names are those of core/messages.
 """
 
 import base64
+import importlib
 import json
 import os
 import shlex
@@ -305,11 +306,21 @@ _FIELDS: dict[str, Callable[[Any], object]] = {
 }
 
 
+def run_alone(make_core: Callable[[Json, int], Callable[[Json], Json]]) -> None:
+    """Runs a core as a server, on the small host."""
+    sys.path.append(os.path.realpath(f"{__file__}/../../../examples"))
+    importlib.import_module("small_host.store_adapter").main(make_core)
+
+
 def serve(node_class: type[Node]) -> None:
-    """Answers the host's lines on standard input. In a terminal, prints how to start a host instead."""
-    if sys.stdin.isatty() or len(sys.argv) > 1:
-        core = shlex.quote(shlex.join(["python3", os.path.relpath(sys.argv[0])]))
-        print("This is the core of a store node. Run three of them, or check it in the simulator:")
+    """With flags, runs as a server on the small host. Otherwise answers another host's lines on standard input."""
+    if len(sys.argv) > 1:
+        return run_alone(lambda config, seed: node_class(config).step)
+    if sys.stdin.isatty():
+        command = shlex.join(["python3", os.path.relpath(sys.argv[0])])
+        core = shlex.quote(command)
+        print(f"This is a store node. Start it as a single server:\n  {command} --port 4201")
+        print("Or run three with a dashboard, or check it in the simulator:")
         print(f"  ./lab up store --core {core}\n  ./lab sim store --core {core} --seeds 0..19")
         return
     answers, sys.stdout = sys.stdout, sys.stderr  # print() in a handler must not corrupt the protocol

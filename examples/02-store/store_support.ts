@@ -196,18 +196,31 @@ function fromWire(name: string, value: unknown): unknown {
 
 let Served: typeof Node | undefined;
 
+async function runAlone(): Promise<void> {
+  const host = await import(new URL("../../examples/small_host/store_adapter.ts", import.meta.url).href);
+  await host.main((config: Config) => {
+    const node = Served && new Served(config);
+    return (line: object) => node?.step(JSON.parse(JSON.stringify(line), fromWire));
+  });
+}
+
 /**
- * Answers the host's lines on standard input. In a terminal, prints how to start a host instead.
+ * With flags, runs as a server on the small host. Otherwise answers another host's lines on standard input.
  * A stage that imports an earlier one calls this last, so its class is the one that runs.
  */
 export function serve(NodeClass: typeof Node): void {
   const isServing = Served !== undefined;
   Served = NodeClass;
   if (isServing) return;
-  if (process.stdin.isTTY || process.argv.length > 2) {
-    const core = `'node ${process.getBuiltinModule("node:path").relative(".", process.argv[1])}'`;
-    console.log("This is the core of a store node. Run three of them, or check it in the simulator:");
-    console.log(`  ./lab up store --core ${core}\n  ./lab sim store --core ${core} --seeds 0..19`);
+  if (process.argv.length > 2) {
+    void runAlone();
+    return;
+  }
+  if (process.stdin.isTTY) {
+    const command = `node ${process.getBuiltinModule("node:path").relative(".", process.argv[1])}`;
+    console.log(`This is a store node. Start it as a single server:\n  ${command} --port 4201`);
+    console.log("Or run three with a dashboard, or check it in the simulator:");
+    console.log(`  ./lab up store --core '${command}'\n  ./lab sim store --core '${command}' --seeds 0..19`);
     return;
   }
   // The host kills this process, so Node would never save its cache. With it, restarts skip stripping types.

@@ -5,6 +5,7 @@ the line protocol of src/reference/any-language.md.
 """
 
 import base64
+import importlib
 import json
 import os
 import random
@@ -367,10 +368,18 @@ class _KeyValueStore:
 
 
 def serve(node_class: type[Server]) -> None:
-    """Answers the host's lines on standard input. In a terminal, prints how to start a host instead."""
-    if sys.stdin.isatty() or len(sys.argv) > 1:
-        core = shlex.quote(shlex.join(["python3", os.path.relpath(sys.argv[0])]))
-        print("This is the core of a Raft node. Run five of them, or check it in the simulator:")
+    """With flags, runs as a server on the small host. Otherwise answers another host's lines on standard input."""
+    if len(sys.argv) > 1:
+        if not os.path.isdir(os.path.join(os.path.dirname(__file__), "small_host")):  # a project has its own copy
+            sys.path.append(os.path.realpath(f"{__file__}/../../../examples"))
+        importlib.import_module("small_host.raft_adapter").main(lambda config, seed: node_class(config, seed).step)
+        return
+    if sys.stdin.isatty():
+        command = shlex.join(["python3", os.path.relpath(sys.argv[0])])
+        core = shlex.quote(command)
+        print("This is a Raft node. Start three, each in its own terminal, with --id 1, 2 and 3:")
+        print(f"  {command} --id 1 --peers 1=127.0.0.1:4411,2=127.0.0.1:4412,3=127.0.0.1:4413")
+        print("In the course's folder, you can also run five with a dashboard, or check it in the simulator:")
         print(f"  ./lab up consensus --core {core}\n  ./lab sim consensus --core {core} --seeds 0..19")
         return
     answers, sys.stdout = sys.stdout, sys.stderr  # print() in a handler must not corrupt the protocol

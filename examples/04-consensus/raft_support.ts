@@ -377,12 +377,29 @@ class KeyValueStore {
 
 const IN_BROWSER = process.versions === undefined; // the book's editor, where nothing may block
 
-/** Answers the host's lines on standard input. In a terminal, prints how to start a host instead. */
-export function serve(NodeClass: new (config: Config, seed: bigint) => Server): void {
-  if (process.argv.length > 2 || (!IN_BROWSER && process.getBuiltinModule("node:tty").isatty(0))) {
-    const core = `'node ${process.getBuiltinModule("node:path").relative(".", process.argv[1])}'`;
-    console.log("This is the core of a Raft node. Run five of them, or check it in the simulator:");
-    console.log(`  ./lab up consensus --core ${core}\n  ./lab sim consensus --core ${core} --seeds 0..19`);
+type NodeClass = new (config: Config, seed: bigint) => Server;
+
+async function runAlone(NodeClass: NodeClass): Promise<void> {
+  const isProject = process.getBuiltinModule("node:fs").existsSync(new URL("small_host", import.meta.url));
+  const host = await import(`${isProject ? "." : "../../examples"}/small_host/raft_adapter.ts`);
+  await host.main((config: Config, seed: bigint) => {
+    const node = new NodeClass(config, seed);
+    return (line: Line) => node.step(line);
+  });
+}
+
+/** With flags, runs as a server on the small host. Otherwise answers another host's lines on standard input. */
+export function serve(NodeClass: NodeClass): void {
+  if (process.argv.length > 2) {
+    void runAlone(NodeClass);
+    return;
+  }
+  if (!IN_BROWSER && process.getBuiltinModule("node:tty").isatty(0)) {
+    const command = `node ${process.getBuiltinModule("node:path").relative(".", process.argv[1])}`;
+    console.log("This is a Raft node. Start three, each in its own terminal, with --id 1, 2 and 3:");
+    console.log(`  ${command} --id 1 --peers 1=127.0.0.1:4411,2=127.0.0.1:4412,3=127.0.0.1:4413`);
+    console.log("In the course's folder, you can also run five with a dashboard, or check it in the simulator:");
+    console.log(`  ./lab up consensus --core '${command}'\n  ./lab sim consensus --core '${command}' --seeds 0..19`);
     return;
   }
   // The host kills this process, so Node would never save its cache. With it, restarts skip stripping types.

@@ -26,6 +26,8 @@ BEFORE_A_COMMAND = re.compile(r"do|then|else|if|while|until|time|sudo|env|exec|[
 UNQUOTED_PATTERN = re.compile(r"https?://\S*[?\[]|=\S*\[")
 # The beginning of a command that needs the course's toolchain or its builds.
 NEEDS_LAB = r"(?:\./)?(?:build/|\.lab/|examples/|tools/)[^\s`]+ |(?:python3|node) (?:examples|tools)/|cmake |ctest "
+# The small host and its clients run on the reader's own interpreter, on a page that says which version they need.
+RUNS_ALONE = re.compile(r"(python3|node) examples/0[124]-\S+/(queue|store|node|producer|worker)\.(py|ts)\b")
 
 
 def commands_in(script: str) -> list[list[str]]:
@@ -77,6 +79,8 @@ def only_inside(text: str, open_ports: set[str]) -> list[str]:
     for words in [words for script in {*scripts_in(text), *typed_in(text), *spans} for words in commands_in(script)]:
         if words[:2] == ["./lab", "run"]:
             open_ports = open_ports | published_by(words[1:])
+        elif RUNS_ALONE.match(" ".join(words)) and "Python 3.11 or Node 22.18" in text:
+            continue
         elif words[0] != "./lab" and re.search(rf"^(?:{NEEDS_LAB})|[ @](?:build|\.lab)/", " ".join(words) + " "):
             found.append(f"needs ./lab run: {' '.join(words)}")
     ports = set(re.findall(r"(?:http|ws)://(?:127\.0\.0\.1|localhost):(\d+)", text))
@@ -115,6 +119,7 @@ class Portable(unittest.TestCase):
         for text, expected in {
             "$ build/release/partition | head": ["needs ./lab run: build/release/partition"],
             "$ ./lab linearize .lab/a; cat .lab/a": ["needs ./lab run: cat .lab/a"],
+            "$ node examples/02-store/node.ts": ["needs ./lab run: node examples/02-store/node.ts"],
             "Run `node examples/a.ts`, in `build/debug`.": ["needs ./lab run: node examples/a.ts"],
             "`./lab run a --port 4209`: http://127.0.0.1:4209 http://localhost:4210": ["closed port: 4210"],
         }.items():

@@ -16,6 +16,7 @@ import commands
 import export
 import grade
 import mine
+import project
 import prove
 import stages
 import watch
@@ -107,6 +108,10 @@ def read_flags(words: list[str], names: list[str], stage_names: list[str]) -> ar
     add_language(add("solution", "show the solution as a diff"), None, "that of your files")
     one = add("reset", "start over; your code moves to my/NAME.1")
     add_language(one, None, "the current one")
+    about = "write your Raft as a project that runs without this repository"
+    one = what.add_parser("project", help=about, description=about)
+    one.add_argument("folder", type=lambda word: answer_at(word, names), metavar="NAME", help="raft, or its path")
+    one.add_argument("target", type=Path, metavar="FOLDER", help="a new or empty folder")
     show = what.add_parser("show", help="print a stage's code, or only the named definitions")
     show.add_argument("stage", metavar="STAGE", choices=stage_names, help=", ".join(stage_names))
     show.add_argument("names", metavar="NAME", nargs="*", help="a function or type: Queue::on_ack")
@@ -194,6 +199,8 @@ def run(words: list[str]) -> int:
             return commands.hint(chosen(flags), flags.number)
         case "solution":
             return commands.solution(chosen(flags))
+        case "project":
+            return project.write(chosen(flags), flags.folder, flags.target)
         case "show":
             return commands.show(flags.stage, flags.language, flags.names)
         case "prove":

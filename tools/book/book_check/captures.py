@@ -27,7 +27,9 @@ _NAME = re.compile(r"[a-z0-9][a-z0-9-]*")
 SHELL_LANGUAGES = ("console", "sh", "bash", "shell")
 _TYPED_LAB = re.compile(r"\s*(?:\$\s+)?\./lab\b")
 # The book's check has no Docker engine; tests/compose/test_book.py runs the commands of this form.
-_MAY_BE_TYPED = re.compile(r"\s*($|\{\{#include|\$ docker compose -f examples/[\w-]+/docker-compose\.yml )")
+# tests/small_host runs those that start a script, each of which needs its own terminal.
+_MAY_BE_TYPED = re.compile(r"\s*($|\{\{#include|\$ docker compose -f examples/[\w-]+/docker-compose\.yml "
+                           r"|\$ (python3|node) examples/0[124]-|--peers )")
 
 
 class BadSpec(Exception):

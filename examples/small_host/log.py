@@ -1,0 +1,88 @@
+"""The append-only log in the data folder. Each record is one line: a checksum, a space, and JSON."""
+
+import fcntl
+import json
+import os
+import sys
+import zlib
+from pathlib import Path
+from typing import Any, NoReturn
+
+Json = dict[str, Any]
+
+
+def stop(message: str) -> NoReturn:
+    """Exits at once, so that nothing more is sent or written."""
+    print(message, file=sys.stderr, flush=True)
+    os._exit(1)
+
+
+def line_for(text: bytes) -> bytes:
+    return b"%08x %s\n" % (zlib.crc32(text), text)
+
+
+def sync_folder(folder: Path) -> None:
+    """A new file's name is stored in its folder, so syncing only the file could still lose it."""
+    descriptor = os.open(folder, os.O_RDONLY)
+    os.fsync(descriptor)
+    os.close(descriptor)
+
+
+class Log:
+    def __init__(self, folder: Path) -> None:
+        """Creates the folder if necessary, and locks it for as long as this process runs."""
+        if (folder / "identity").exists():
+            stop(f"{folder} has a full server's data. Nothing was changed; choose another --data-dir.")
+        self.path = folder / "log"
+        new_paths = [path for path in self.path.parents if not path.exists()]
+        folder.mkdir(parents=True, exist_ok=True)
+        self.lock = (folder / "lock").open("ab")
+        try:
+            fcntl.flock(self.lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
+        except BlockingIOError:
+            stop(f"{folder} is in use by another process. Stop that process, or choose another --data-dir.")
+        self.file = self.path.open("a+b")
+        for path in [self.path, *new_paths]:
+            sync_folder(path.parent)
+
+    def start(self, owner: str) -> tuple[list[Json], int]:
+        """Records this start. Returns the core's earlier writes, and the incarnation: the number of starts."""
+        records = self.recover(owner)
+        self.append([{"start": owner}])
+        writes = [record for record in records if "start" not in record]
+        return writes, len(records) - len(writes) + 1
+
+    # ANCHOR: recover
+    def recover(self, owner: str) -> list[Json]:
+        records: list[Json] = []
+        self.file.seek(0)
+        for line in self.file:
+            if not line.endswith(b"\n"):
+                # A crash interrupted this append. It was never synced, so it was never acknowledged.
+                print(f"Dropping a torn record at the end of {self.path}")
+                self.file.truncate(self.file.tell() - len(line))
+                break
+            text = line[9:-1]
+            if line != line_for(text):
+                # This record may have been acknowledged, so continuing without it could lose data.
+                stop(f"{self.path} is damaged at line {len(records) + 1}. Nothing was changed. "
+                     "To start over without any data, delete the data folders of all nodes.")
+            records.append(json.loads(text))
+            if records[0].get("start") != owner:
+                stop(f"{self.path} belongs to {records[0].get('start')}, not to {owner}. "
+                     "Nothing was changed; choose another --data-dir.")
+        return records
+    # ANCHOR_END: recover
+
+    # ANCHOR: append
+    def append(self, records: list[Json]) -> None:
+        """Returns once the records are durable."""
+        try:
+            for record in records:
+                self.file.write(line_for(json.dumps(record).encode()))
+            self.file.flush()  # from this process to the kernel
+            os.fsync(self.file.fileno())  # from the kernel to the disk
+        except OSError as error:
+            # Never retry: the kernel may have dropped the data, and a second fsync could still succeed.
+            stop(f"Cannot write and sync {self.path}: {error}. Check the disk, then restart this node.")
+    # ANCHOR_END: append

@@ -1,0 +1,88 @@
+"""TCP connections to the other nodes. A node sends on the connections that it opens, and receives on those it accepts.
+
+Each message is one line of JSON. Cores expect messages to be lost, so nothing here retries a message.
+"""
+
+import asyncio
+import json
+import socket
+from collections.abc import Callable
+from contextlib import closing, suppress
+
+from .log import Json
+from .options import Options
+
+MAX_LINE_BYTES = 16 * 2**20
+MAX_UNSENT_BYTES = 4 * 2**20
+MAX_CONNECTIONS = 64
+CONNECT_TIMEOUT_S = 2
+RECONNECT_DELAY_S = 0.1
+
+
+class Peers:
+    def __init__(self, options: Options, deliver: Callable[[int, Json], None]) -> None:
+        self.options = options
+        self.deliver = deliver
+        self.others = [node for node in options.members if node != options.id]
+        self.outgoing: dict[int, asyncio.StreamWriter] = {}
+        self.incoming = 0
+
+    async def start(self) -> None:
+        if self.others:
+            _, port = self.options.addresses[self.options.id]
+            await asyncio.start_server(self.accept, self.options.peer_listen, port, limit=MAX_LINE_BYTES)
+        self.tasks = [asyncio.create_task(self.stay_connected(peer)) for peer in self.others]
+
+    async def stay_connected(self, peer: int) -> None:
+        name, port = self.options.addresses[peer]
+        while True:
+            with suppress(OSError):  # the peer is down or unreachable
+                # Look up the name each time, because a restarted container may have a new address.
+                address = await asyncio.to_thread(socket.gethostbyname, name)
+                reader, writer = await asyncio.wait_for(asyncio.open_connection(address, port), CONNECT_TIMEOUT_S)
+                self.outgoing[peer] = writer
+                with closing(writer):
+                    await reader.read(1)  # the peer sends nothing here, so this waits until the connection ends
+            await asyncio.sleep(RECONNECT_DELAY_S)
+
+    # ANCHOR: send
+    def send(self, peer: int, message: Json) -> None:
+        writer = self.outgoing.get(peer)
+        if writer is None or writer.is_closing():
+            return
+        # A peer that has stopped reading must neither block this node nor fill its memory.
+        if writer.transport.get_write_buffer_size() > MAX_UNSENT_BYTES:
+            return
+        envelope = {"system": self.options.system, "from": self.options.id, "to": peer, "message": message}
+        writer.write(json.dumps(envelope).encode() + b"\n")
+    # ANCHOR_END: send
+
+    async def accept(self, reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
+        self.incoming += 1
+        try:
+            if self.incoming <= MAX_CONNECTIONS:
+                await self.receive(reader)
+        except (ValueError, RecursionError, asyncio.LimitOverrunError):
+            print("Closed a connection that sent no valid message. Do all nodes have the same --peers?")
+        except (OSError, asyncio.IncompleteReadError):
+            pass  # the peer has stopped, perhaps in the middle of a message
+        finally:
+            self.incoming -= 1
+            writer.close()
+
+    # ANCHOR: receive
+    async def receive(self, reader: asyncio.StreamReader) -> None:
+        while True:
+            # TCP delivers bytes, so one read may return half a message, or three messages.
+            # readuntil() buffers them, up to MAX_LINE_BYTES, and returns one complete line.
+            line = await reader.readuntil(b"\n")
+            self.deliver(*self.unwrap(line))
+    # ANCHOR_END: receive
+
+    def unwrap(self, line: bytes) -> tuple[int, Json]:
+        """Returns the sender and the message. This catches mixed-up ports; it does not authenticate anyone."""
+        match json.loads(line):
+            case {"system": self.options.system, "from": sender, "to": self.options.id, "message": dict(message)}:
+                if sender in self.others:
+                    return sender, message
+        raise ValueError("not a message from a peer to this node")

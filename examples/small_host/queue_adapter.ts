@@ -1,0 +1,150 @@
+// The queue on the small host: its configuration, and the routes that producers and workers need.
+import { setTimeout as sleep } from "node:timers/promises";
+import { BadRequest, jsonResponse, parameters, problem, type Request, type Response, type Route } from "./api.ts";
+import { Host, type MakeCore } from "./host.ts";
+import type { Json } from "./log.ts";
+import { readOptions } from "./options.ts";
+
+const CONFIG = { max_queue_length: 100_000, default_attempts: 5, backoff_ms: 1000, max_backoff_ms: 300_000 };
+const MAX_PAYLOAD_BYTES = 64 * 2 ** 10;
+const MAX_BATCH = 100;
+const MAX_DEPTH = 64;
+const POLL_MS = 100;
+const NUMBERS: Record<string, [low: number, high: number, fallback: number]> = {
+  delay_ms: [0, 604_800_000, 0],
+  max_attempts: [1, 100, CONFIG.default_attempts],
+  max: [1, MAX_BATCH, 1],
+  visibility_ms: [1, 3_600_000, 30_000],
+  wait_ms: [0, 30_000, 0],
+};
+const REFUSALS: Record<string, [number, string]> = {
+  no_such_task: [404, "This queue has no such task."],
+  stale_lease: [409, "The task is completed, or no longer held under this lease."],
+  queue_full: [429, "The queue is full; retry later."],
+};
+
+class QueueHost extends Host {
+  routes(): Route[] {
+    return [
+      ["POST", "/queues/{queue}/tasks", this.enqueue.bind(this)],
+      ["POST", "/queues/{queue}/leases", this.lease.bind(this)],
+      ["POST", "/queues/{queue}/tasks/{id}/{verb}", this.updateLease.bind(this)],
+    ];
+  }
+
+  async enqueue(request: Request, queue: string): Promise<Response> {
+    const body = jsonIn(request);
+    const tasks = isObject(body) && "tasks" in body ? fields(body, "tasks").tasks : [body];
+    if (!Array.isArray(tasks) || tasks.length < 1 || tasks.length > MAX_BATCH) {
+      throw new BadRequest(`"tasks" must be an array of 1 to ${MAX_BATCH} tasks.`);
+    }
+    const command = { type: "enqueue", queue: checkedName("queue", queue), tasks: tasks.map(newTask) };
+    return responseTo(await this.ask(request, command));
+  }
+
+  async lease(request: Request, queue: string): Promise<Response> {
+    const body = fields(jsonIn(request), "worker", "max", "visibility_ms", "wait_ms");
+    checkedName("worker", body.worker);
+    const command = { type: "lease", queue: checkedName("queue", queue), ...body };
+    const deadline = performance.now() + body.wait_ms;
+    let result = await this.ask(request, command);
+    // The stages ignore wait_ms and answer at once. Without this loop, an idle worker would spin.
+    while (result.tasks?.length === 0 && performance.now() < deadline) {
+      await sleep(POLL_MS);
+      result = await this.ask(request, { ...command, wait_ms: 0 });
+    }
+    return responseTo(result);
+  }
+
+  async updateLease(request: Request, queue: string, task: string, verb: string): Promise<Response> {
+    if (!["ack", "nack", "extend"].includes(verb) || !/^\d{1,15}$/.test(task)) {
+      throw new BadRequest("The path must end with a task's ID and /ack, /nack or /extend.", 404);
+    }
+    const { lease, ...rest } = fields(jsonIn(request), "lease", ...(verb === "extend" ? ["visibility_ms"] : []));
+    const token = typeof lease === "string" && /^(\d{1,15})-(\d{1,15})$/.exec(lease);
+    if (!token) throw new BadRequest('"lease" must be the token that came with the task, such as "3-17".');
+    const held = { task, lease: { incarnation: token[1], number: token[2] } };
+    return responseTo(await this.ask(request, { type: verb, queue: checkedName("queue", queue), held, ...rest }));
+  }
+}
+
+const isObject = (value: unknown): value is Json => typeof value === "object" && value !== null;
+
+/** Keeps the digits of any number that JSON.parse() would round, such as a 64-bit ID in a payload. */
+function parseExactly(bytes: Buffer): unknown {
+  const text = new TextDecoder("utf-8", { fatal: true }).decode(bytes);
+  return JSON.parse(text, (_name, value, context?: { source: string }) =>
+    typeof value === "number" && !Number.isSafeInteger(value) ? (JSON as Json).rawJSON(context?.source) : value,
+  );
+}
+
+function jsonIn(request: Request): unknown {
+  parameters(request, {});
+  try {
+    return parseExactly(request.body);
+  } catch (error) {
+    throw new BadRequest(`The body must be JSON in UTF-8: ${(error as Error).message}.`);
+  }
+}
+
+/** Checks an object's members, and fills in the defaults of its numbers. */
+function fields(value: unknown, required: string, ...optional: string[]): Json {
+  if (!isObject(value) || !(required in value)) {
+    throw new BadRequest(`Expected an object with the member "${required}".`);
+  }
+  for (const name of Object.keys(value)) {
+    if (name !== required && !optional.includes(name)) throw new BadRequest(`The member "${name}" is unknown.`);
+  }
+  for (const name of optional.filter((name) => name in NUMBERS)) {
+    const [low, high, fallback] = NUMBERS[name];
+    if (!(name in value)) value[name] = fallback;
+    if (!Number.isInteger(value[name]) || value[name] < low || value[name] > high) {
+      throw new BadRequest(`"${name}" must be an integer from ${low} to ${high}.`);
+    }
+  }
+  return value;
+}
+
+function checkedName(kind: string, name: unknown): string {
+  if (typeof name === "string" && /^[\w-][\w.-]{0,99}$/.test(name)) return name;
+  throw new BadRequest(`A ${kind}'s name has 1 to 100 letters, digits, '-', '_' and '.', and no '.' first.`);
+}
+
+/** A payload that is too deeply nested to encode would fail every lease request that includes it. */
+function checkDepth(value: unknown, depth = 0): void {
+  if (depth > MAX_DEPTH) throw new BadRequest(`A payload is nested more than ${MAX_DEPTH} levels deep.`);
+  if (isObject(value)) for (const item of Object.values(value)) checkDepth(item, depth + 1);
+}
+
+function newTask(value: unknown): Json {
+  const task = fields(value, "payload", "delay_ms", "max_attempts", "idempotency_key");
+  const { idempotency_key: key = "", delay_ms, max_attempts } = task;
+  if (typeof key !== "string") throw new BadRequest('"idempotency_key" must be a string.');
+  checkDepth(task.payload);
+  const payload = Buffer.from(JSON.stringify(task.payload));
+  if (payload.length > MAX_PAYLOAD_BYTES) throw new BadRequest(`A payload exceeds ${MAX_PAYLOAD_BYTES} bytes.`, 413);
+  return { payload: payload.toString("base64"), delay_ms, max_attempts, key };
+}
+
+function leasedTask(task: Json): Json {
+  return {
+    id: task.task,
+    lease: `${task.lease.incarnation}-${task.lease.number}`,
+    attempt: task.attempt,
+    max_attempts: task.max_attempts,
+    expires_at_ms: Math.floor(Number(task.expires_at) / 1000),
+    payload: parseExactly(Buffer.from(task.payload, "base64")),
+  };
+}
+
+function responseTo(result: Json): Response {
+  if (result.type === "enqueued") return jsonResponse(201, { ids: result.tasks });
+  if (result.type === "leased") return jsonResponse(200, { tasks: result.tasks.map(leasedTask) });
+  if (result.type === "done") return { status: 204, headers: {} };
+  const [status, detail] = REFUSALS[result.reason] ?? [400, "This core does not support the request."];
+  return problem(status, result.reason, `${detail} Nothing was changed.`);
+}
+
+export function main(makeCore: MakeCore): Promise<void> {
+  return new QueueHost(readOptions("queue", 4100, { hasPeers: false }), makeCore, CONFIG).run();
+}

@@ -1,0 +1,6 @@
+FROM node:24-slim
+RUN install -d -o 1000 /data
+WORKDIR /app
+COPY --chown=1000 . .
+USER 1000
+ENTRYPOINT ["node", "node.ts"]

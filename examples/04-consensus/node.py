@@ -80,12 +80,14 @@ class Node(raft.Server):
         self.voted_for = self.id
         self.votes = set()
         self.reset_election_timer()
-        for peer in self.peers:
-            self.send(peer, RequestVote(self.current_term, self.last_log_index(), self.log[-1].term))
-        self.count_vote(self.id)
 
         # Since step 5: save what changed.
         self.save_term_and_vote(self.current_term, self.voted_for)
+
+        # Since step 1: ask for votes, and count our own.
+        for peer in self.peers:
+            self.send(peer, RequestVote(self.current_term, self.last_log_index(), self.log[-1].term))
+        self.count_vote(self.id)
 
     def on_request_vote(self, sender: int, request: RequestVote) -> None:
         self.observe_term(request.term)
@@ -95,13 +97,15 @@ class Node(raft.Server):
         if granted:
             self.voted_for = sender
             self.reset_election_timer()
-        # ANCHOR: send
-        self.send(sender, RequestVoteReply(self.current_term, granted))
-        # ANCHOR_END: send
 
         # Since step 5: save a vote that we granted.
         if granted:
             self.save_term_and_vote(self.current_term, self.voted_for)
+
+        # Since step 1: tell the candidate.
+        # ANCHOR: send
+        self.send(sender, RequestVoteReply(self.current_term, granted))
+        # ANCHOR_END: send
     # ANCHOR_END: start_election-to-on_request_vote
 
     def is_log_up_to_date(self, candidate: RequestVote) -> bool:

@@ -73,15 +73,17 @@ export class Node extends raft.Server {
     this.votedFor = this.id;
     this.votes.clear();
     this.resetElectionTimer();
+
+    // Since step 5: save what changed.
+    this.saveTermAndVote(this.currentTerm, this.votedFor);
+
+    // Since step 1: ask for votes, and count our own.
     const lastLogIndex = this.lastLogIndex();
     const lastLogTerm = this.log[lastLogIndex].term;
     for (const peer of this.peers) {
       this.send(peer, { type: "RequestVote", term: this.currentTerm, lastLogIndex, lastLogTerm });
     }
     this.countVote(this.id);
-
-    // Since step 5: save what changed.
-    this.saveTermAndVote(this.currentTerm, this.votedFor);
   }
 
   onRequestVote(sender: number, request: raft.RequestVote): void {
@@ -93,12 +95,14 @@ export class Node extends raft.Server {
       this.votedFor = sender;
       this.resetElectionTimer();
     }
-    // ANCHOR: send
-    this.send(sender, { type: "RequestVoteReply", term: this.currentTerm, voteGranted });
-    // ANCHOR_END: send
 
     // Since step 5: save a vote that we granted.
     if (voteGranted) this.saveTermAndVote(this.currentTerm, this.votedFor);
+
+    // Since step 1: tell the candidate.
+    // ANCHOR: send
+    this.send(sender, { type: "RequestVoteReply", term: this.currentTerm, voteGranted });
+    // ANCHOR_END: send
   }
   // ANCHOR_END: startElection-to-onRequestVote
 

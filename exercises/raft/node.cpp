@@ -88,13 +88,15 @@ struct Node final : Server {
     voted_for = id;
     votes.clear();
     reset_election_timer();
+
+    // Since step 5: save what changed.
+    save_term_and_vote(current_term, voted_for);
+
+    // Since step 1: ask for votes, and count our own.
     for (const NodeId peer : peers) {
       send(peer, RequestVote{current_term, last_log_index(), log.back().term});
     }
     count_vote(id);
-
-    // Since step 5: save what changed.
-    save_term_and_vote(current_term, voted_for);
   }
 
   void on_request_vote(NodeId sender, const RequestVote& request) override {
@@ -106,12 +108,14 @@ struct Node final : Server {
       voted_for = sender;
       reset_election_timer();
     }
-    // ANCHOR: send
-    send(sender, RequestVoteReply{current_term, granted});
-    // ANCHOR_END: send
 
     // Since step 5: save a vote that we granted.
     if (granted) save_term_and_vote(current_term, voted_for);
+
+    // Since step 1: tell the candidate.
+    // ANCHOR: send
+    send(sender, RequestVoteReply{current_term, granted});
+    // ANCHOR_END: send
   }
   // ANCHOR_END: start_election-to-on_request_vote
 

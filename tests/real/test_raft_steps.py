@@ -55,7 +55,7 @@ MISTAKES = [
     ("RemembersItsTerm", f"{SAVE}\n    # ANCHOR_END: observe_term", ""),
     ("RemembersItsVote", f"if granted:\n            {SAVE}", ""),
     ("RemembersItsVote", f"if granted:\n            {SAVE}", f"if granted and len(self.log) == 1: {SAVE}"),
-    ("RemembersVotingForItself", f"{SAVE}\n\n    def on_request_vote", "\n    def on_request_vote"),
+    ("RemembersVotingForItself", f"{SAVE}\n\n        # Since step 1: ask", "# ask"),
     ("RemembersItsLog", "self.log = saved.log", ""),
     ("ALeaderSavesItsOwnEntries", "self.save_log(", 'if self.role != "leader": self.save_log('),
 ]

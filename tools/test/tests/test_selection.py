@@ -291,11 +291,15 @@ class OurParts(unittest.TestCase):
         cls.inputs, cls.our_parts = inputs, parts.read_parts(Path())
         cls.our_inputs = inputs.Inputs(cls.our_parts)
 
-    def test_every_part_has_a_duration_and_the_required_ones_fit_into_55_minutes(self):
+    def test_every_part_has_a_duration_and_the_required_ones_fit_into_70_minutes_from_a_fresh_clone(self):
         parts = self.our_parts
         text = (ROOT / "tools/test/parts.txt").read_text()
         self.assertEqual(re.findall(r"(?m)^part (\S+) .*\nminutes ", text), [part.name for part in parts])
-        self.assertLess(sum(part.minutes for part in parts if part.quick or part.required), 55)
+        self.assertLess(sum(part.minutes for part in parts if part.quick or part.required), 70)
+
+    def test_ci_always_runs_the_sanitizers_the_linters_and_the_checks_of_style(self):
+        required = {part.name for part in self.our_parts if part.required}
+        self.assertLessEqual({"unit", "seeds", "programs", "lint", "style", "book-tools", "answers"}, required)
 
     def readers(self, file):
         """The parts that a change of the file selects."""

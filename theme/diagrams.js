@@ -14,6 +14,7 @@ const drawDiagrams = (() => {
     pre: code.parentElement,
     source: code.textContent,
     picture: pictureFor(code, index),
+    isInColumn: code.closest('.designs') !== null, // which is as narrow as a phone
     index,
   }));
 
@@ -40,6 +41,19 @@ const drawDiagrams = (() => {
   const phone = matchMedia('(max-width: 600px)');
   const FALL = 22; // by so much an arrow is lower at its head than at its tail, in px
 
+  const COLORS = {
+    background: '--bg', text: '--fg', box: '--lab-accent-paper', border: '--links', group: '--lab-raised',
+  };
+
+  /** Puts the theme's variables back in place of their values, so that a dark diagram turns light on paper. */
+  function withVariables(svg, resolved) {
+    const channels = (color) => String(color.match(/[\d.]+/g)?.slice(0, 3));
+    return svg.replace(/rgba?\([^)]*\)/g, (color) => {
+      const role = Object.keys(COLORS).find((one) => channels(resolved[one]) === channels(color));
+      return role ? `var(${COLORS[role]})` : color;
+    });
+  }
+
   function colours() {
     const style = getComputedStyle(document.documentElement);
     const probe = document.body.appendChild(document.createElement('i')); // Mermaid cannot resolve light-dark()
@@ -48,11 +62,7 @@ const drawDiagrams = (() => {
       return getComputedStyle(probe).color;
     };
     const resolved = {
-      background: colour('--bg'),
-      text: colour('--fg'),
-      box: colour('--lab-accent-paper'),
-      border: colour('--links'),
-      group: colour('--lab-raised'),
+      ...Object.fromEntries(Object.entries(COLORS).map(([role, name]) => [role, colour(name)])),
       dark: style.colorScheme === 'dark',
       font: style.fontFamily,
       phone: phone.matches,
@@ -83,6 +93,7 @@ const drawDiagrams = (() => {
         tertiaryTextColor: c.text,
         tertiaryBorderColor: c.border,
         lineColor: c.text,
+        arrowheadColor: c.text,
         textColor: c.text,
         titleColor: c.text,
         edgeLabelBackground: c.background,
@@ -132,19 +143,19 @@ const drawDiagrams = (() => {
     drawnIn = key;
     const mine = ++round;
     for (const diagram of diagrams) {
-      configure(wanted, diagram.source);
-      await drawOne(diagram, mine);
+      configure({ ...wanted, phone: wanted.phone || diagram.isInColumn }, diagram.source);
+      await drawOne(diagram, mine, wanted);
       if (mine !== round) return; // theme or width changed: that call draws all of them anew
     }
   }
 
-  async function drawOne({ pre, source, picture, index }, mine) {
+  async function drawOne({ pre, source, picture, index }, mine, resolved) {
     if (pre.isConnected) pre.after(picture); // Mermaid measures text where it will stand
     try {
       const drawn = phone.matches ? turned(source) : source;
       const { svg } = await mermaid.render(`diagram-${index}-${mine}`, drawn, picture);
       if (mine !== round) return;
-      picture.innerHTML = svg;
+      picture.innerHTML = withVariables(svg, resolved);
       letMessagesFall(picture);
       picture.dataset.theme = drawnIn;
       pre.remove();

@@ -1,5 +1,5 @@
 // The front page: turns its table of sessions into a map with the reader's progress, points the start button at the
-// page to continue with, and says where the course's source is.
+// page to continue with, offers the languages, and says where the course's source is.
 /// <reference path="routes.js" />
 (() => {
   const { make } = course;
@@ -83,10 +83,17 @@
     const written = [...(source?.childNodes ?? [])];
     const response = await fetch(`${course.root}web/playground.js`, { method: 'HEAD' }).catch(() => undefined);
     if (response?.status !== 404) return;
-    document.querySelector('.hero .start p + p')?.remove();
+    for (const offer of document.querySelectorAll('.hero .start p + p, .languages small')) offer.remove();
     if (source?.querySelector('a[download]')) source.replaceChildren(...written);
   }
 
+  for (const radio of document.querySelector('.languages')?.querySelectorAll('input') ?? []) {
+    radio.onchange = () => course.choose('language', radio.value);
+    radio.onkeydown = (event) => event.stopPropagation(); // mdBook would turn the page
+    course.follow(({ language }) => {
+      radio.checked = radio.value === language;
+    });
+  }
   document.addEventListener('lab-progress', () => showProgress(start));
   progress.show();
   if (!course.hasBuilder && location.protocol !== 'file:') adaptToTextOnly();

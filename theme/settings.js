@@ -57,6 +57,14 @@ const course = (() => {
     return made;
   }
 
+  /**
+   * Opens every fold around an element.
+   * @param {Element} element
+   */
+  function unfold(element) {
+    for (const fold of document.querySelectorAll('details')) fold.open ||= fold.contains(element);
+  }
+
   function apply() {
     const before = JSON.stringify({ ...chosen });
     for (const [name, { key, options, initial }] of Object.entries(SETTINGS)) {
@@ -117,5 +125,5 @@ const course = (() => {
   document.querySelector('.right-buttons')?.before(selects);
 
   const root = new URL('..', /** @type {HTMLScriptElement} */ (document.currentScript).src).href;
-  return { SETTINGS, isServed, hasBuilder, root, load, save, make, choose, follow };
+  return { SETTINGS, isServed, hasBuilder, root, load, save, make, unfold, choose, follow };
 })();

@@ -136,6 +136,7 @@ test('what the first release stored still counts', async (context) => {
   assert.equal(await page.getByLabel('Language of the course').inputValue(), 'cpp');
   assert.equal(await page.locator('.start a').innerText(), 'Continue: Message passing');
   for (const name of ['What is a distributed system?', 'The replicated store']) {
+    await page.locator('.chapter ol details', { hasText: name }).locator('summary').click();
     await page.locator('.chapter').getByRole('link', { name }).click();
     await page.locator('.header-item .done').waitFor();
   }

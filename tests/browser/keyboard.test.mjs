@@ -24,6 +24,8 @@ test('the sidebar opens and closes, and its links can be followed', async () => 
   await page.locator('#mdbook-sidebar').waitFor({ state: 'hidden' });
   assert.equal(await page.locator('#sidebar-button').getAttribute('aria-expanded'), 'false');
   await page.keyboard.press('Enter');
+  await tabTo(page, '.chapter ol summary');
+  await page.keyboard.press('Enter');
   await tabTo(page, '#mdbook-sidebar a[href$="02-message-passing.html"]');
   await page.keyboard.press('Enter');
   await page.waitForURL('**/02-message-passing.html');

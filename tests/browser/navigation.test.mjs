@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { after, before, test } from 'node:test';
 
-import { CHAPTERS, open, settled, trouble, visit } from './book.mjs';
+import { CHAPTERS, inaccessible, open, settled, trouble, visit } from './book.mjs';
 
 let book;
 before(async () => {
@@ -38,13 +38,62 @@ test('the sidebar leads to every chapter and marks the one that is open', async 
   const page = await book.page();
   await visit(page, '/');
   for (const { title, url } of CHAPTERS) {
-    await page.locator(`#mdbook-sidebar a[href$="${url.slice(1)}"]`).click();
+    const link = `a[href$="${url.slice(1)}"]`;
+    const closed = page.locator(`#mdbook-sidebar details:not([open]):has(${link}) > summary`);
+    while ((await closed.count()) > 0) await closed.first().click();
+    await page.locator(`#mdbook-sidebar ${link}`).click();
     await page.waitForURL(`**${url}`);
     await settled(page);
     assert.equal(await heading(page), title);
     assert.ok((await page.locator('#mdbook-sidebar a.active').innerText()).endsWith(title));
   }
   assert.deepEqual(trouble(page), []);
+});
+
+test('the sidebar shows the course on one screen, and unfolds only the current session', async () => {
+  const page = await book.page({ size: [1366, 800] });
+  await visit(page, '/routes.html');
+  const opened = () => page.locator('.chapter [open] > summary').allInnerTexts();
+  const systems = ['A task queue', 'A data store', 'A chat', 'A Raft cluster'];
+  assert.deepEqual(await opened(), systems);
+  assert.ok((await page.locator('.chapter summary').last().boundingBox()).y < 800);
+  await page.goto('/overload/overload-sheet.html');
+  assert.deepEqual(await opened(), [...systems, 'Time, transactions and scale', 'Session 14: Overload']);
+});
+
+test('a glossary link shows its definition in place, or else leads to the glossary', async () => {
+  const page = await book.page({ size: [390, 700] });
+  await page.goto('/design/03-choosing-a-design.html');
+  const link = page.getByRole('link', { name: 'stateless' }).first();
+  await link.press('Enter');
+  const card = page.getByRole('dialog', { name: 'Stateless' });
+  const { x, y, width, height } = await card.boundingBox();
+  assert.ok(x >= 0 && x + width <= 390 && y >= 0 && y + height <= 700);
+  assert.match(await card.locator('p').innerText(), /survive a restart/);
+  assert.deepEqual([...trouble(page), ...(await inaccessible(page))], []);
+  await page.keyboard.press('Escape');
+  await card.waitFor({ state: 'hidden' });
+  await page.route('**/glossary.html', (route) => route.abort(), { times: 1 });
+  await page.keyboard.press('Enter');
+  await page.waitForURL('**/glossary.html#stateless');
+});
+
+test('a search hit opens its fold, and no other', async () => {
+  const page = await book.page();
+  await page.goto('/on-call/07-rolled-back.html?highlight=canary%20release#in-your-own-systems');
+  await page.locator('mark', { hasText: 'canary' }).first().waitFor();
+  assert.equal(await page.locator('main > details[open]:not(.way)').count(), 1);
+  assert.equal(await page.locator('.choice[open]').count(), 0);
+});
+
+test('the front page offers the languages, and the choice lasts', async () => {
+  const page = await book.page();
+  await page.goto('/');
+  await page.getByRole('radio', { name: /^C\+\+ \d+ MB/ }).check();
+  await page.keyboard.press('ArrowRight');
+  await page.reload();
+  assert.ok(await page.getByRole('radio', { name: 'Python' }).isChecked());
+  assert.equal(await page.getByLabel('Language of the course').inputValue(), 'python');
 });
 
 test('a route shows its progress, and its pages lead along it until the reader leaves it', async () => {

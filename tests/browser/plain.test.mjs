@@ -52,6 +52,6 @@ test('a failing server does not send the page to another host', TIMEOUT, async (
 test('the front page says what is missing, and offers nothing that is', TIMEOUT, async (context) => {
   const page = await visitPlain(context, '/index.html');
   await page.getByText('has a playground here, but this copy has only the text').waitFor();
-  await page.getByText('It runs in this page').waitFor({ state: 'detached' });
+  await page.getByText('There is nothing to install').waitFor({ state: 'detached' });
   assert.equal(await page.locator('.source a[download]').count(), 0);
 });

@@ -26,7 +26,7 @@ try {
   await front.addInitScript(() => localStorage.setItem('mdbook-sidebar', 'hidden'));
   await visit(front, '/');
   await front.addStyleTag({
-    content: `#mdbook-menu-bar, main > :not(.hero, .systems), .start { display: none !important }
+    content: `#mdbook-menu-bar, main > :not(.hero, .systems), .start, .languages { display: none !important }
       main { zoom: 1.2; --wide: 900px } .hero { margin-top: 0 }`,
   });
   await front.screenshot({ path: PREVIEW });

@@ -159,3 +159,17 @@ function highlighted() {
   }
   return [...kinds].sort();
 }
+
+test('a diagram prints in the same colors from the dark theme as from the light theme', async () => {
+  const printed = [];
+  for (const scheme of ['light', 'dark']) {
+    const page = await book.page({ scheme });
+    await visit(page, '/consensus/raft-sheet.html');
+    assert.deepEqual(trouble(page), []);
+    await page.emulateMedia({ media: 'print' });
+    const colors = (parts) => parts.map((part) => getComputedStyle(part)).map(({ stroke, color }) => [stroke, color]);
+    printed.push(await page.locator('.diagram :is(path[marker-end], p)').evaluateAll(colors));
+  }
+  assert.ok(printed[0].length > 0);
+  assert.deepEqual(printed[1], printed[0]);
+});

@@ -49,6 +49,12 @@ class Place:
     root: Path
     state: Path
     ports: dict[int, int] = field(default_factory=dict)  # the ports of the course -> ours
+    folder: Path = Path()  # where `cd` has led, from the root
+
+    @property
+    def home(self) -> str:
+        """Stands in for ~/, so that no transcript writes into the real home folder."""
+        return f"{self.state.parent}/home/"
 
     @property
     def environment(self) -> dict[str, str]:
@@ -59,11 +65,11 @@ class Place:
         return os.environ | told
 
     def ours(self, command: str) -> str:
-        return _with_ports(command, self.ports)
+        return _with_ports(command, self.ports).replace(" ~/", f" {self.home}")
 
     def as_told(self, output: str) -> str:
         """The output as it is in a checkout where nothing was moved."""
-        told = _with_ports(output, {ours: port for port, ours in self.ports.items()})
+        told = _with_ports(output, {ours: port for port, ours in self.ports.items()}).replace(self.home, "~/")
         return told.replace(str(self.state), "<course>/.lab").replace(str(self.root), "<course>")
 
 
@@ -214,7 +220,7 @@ def _command(
     with tempfile.TemporaryFile() as file:
         running = subprocess.Popen(
             ["bash", "-o", "pipefail", "-c", place.ours(command)],
-            cwd=place.root,
+            cwd=place.root / place.folder,
             env=place.environment,
             stdin=subprocess.DEVNULL,
             stdout=file,
@@ -238,6 +244,8 @@ def _command(
         raise Failed(f"{command} exited with {status} before Ctrl-C: {output[-200:]}")
     if interrupted and status in (-signal.SIGINT, 128 + signal.SIGINT):
         status = 0
+    if status == 0 and (moved := re.fullmatch(r"cd (\S+)", place.ours(command))):
+        place.folder /= moved[1]
     lines = place.as_told(output).splitlines()
     return status, [line.rstrip() for line in lines if not PROGRESS.fullmatch(line)]
 

@@ -39,6 +39,11 @@ class Transcripts(SampleChapter):
         self.write(SPEC, "print " + "; ".join(f"echo '{line}'" for line in lines) + "\n")
         self.assertEqual(capturing.fresh(self.root, captures.read(self.root, "greeting")).text, "done\n")
 
+    def test_cd_lasts_and_the_home_folder_is_not_the_real_one(self):
+        self.write(SPEC, 'unseen test ~/ != "$HOME/" && mkdir -p ~/project\nrun cd ~/project\nprint pwd\n')
+        text = capturing.fresh(self.root, captures.read(self.root, "greeting")).text
+        self.assertEqual(text, "$ cd ~/project\n~/project\n")
+
     def test_one_that_is_not_there(self):
         self.write("tools/book/captures/other.txt", "run echo\n")
         self.assert_finds("capture", "is not there")

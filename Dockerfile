@@ -82,7 +82,7 @@ RUN [ "${LAB_LANGUAGE}" != python ] \
 COPY --from=language /opt/node/ /opt/node/
 ARG SYSTEM
 ENV LAB_LANGUAGE=${LAB_LANGUAGE} SYSTEM=${SYSTEM}
-COPY deploy/with-core /usr/local/bin/
+COPY deploy/with-core deploy/in-language /usr/local/bin/
 COPY --chown=lab examples/${SYSTEM} /course/examples/${SYSTEM}
 COPY --from=build /programs/ /usr/local/bin/
 USER lab

@@ -1,5 +1,5 @@
-// Shows a page in the chosen language: selects its tab in each listing, swaps names, and adds the matching --in to
-// commands that start an exercise. docs/writing-chapters.md shows the markup.
+// Shows a page in the chosen language: selects its tab in each listing, swaps names, and adds --in to commands that
+// start an exercise and LAB_LANGUAGE to those that start containers. docs/writing-chapters.md shows the markup.
 /// <reference path="settings.js" />
 (() => {
   const LABELS = course.SETTINGS.language.options;
@@ -13,9 +13,12 @@
     'relay', 'atomic-order', 'refunds', 'mvcc',
     'wrong-page', 'open-album', 'writes-fail', 'missing-photo', 'no-address', 'five-charges', 'rolled-back'];
   const START = /\.\/lab exercise (?:start|reset) ([\w-]+)(?![\w-]|.* --in\b)/g;
+  const COMPOSE_UP = /(?<=\$ )docker compose -f examples\/\S+ up\b/g;
 
-  const flags = [...document.querySelectorAll('main code')].flatMap(addFlags);
-  const transcripts = new Set(flags.flatMap((flag) => flag.closest('pre:not(.tabs pre)') ?? []));
+  const codes = [...document.querySelectorAll('main code')];
+  const flags = codes.flatMap(addFlags);
+  const variables = codes.flatMap(addVariables);
+  const transcripts = new Set([...flags, ...variables].flatMap((span) => span.closest('pre:not(.tabs pre)') ?? []));
   const listings = Array.from(document.querySelectorAll('main .tabs'), listingPanels);
   const groups = [...listings, ...Array.from(transcripts, commandPanel)].map(addTabs);
   const names = [...document.querySelectorAll('main :is([data-python], [data-typescript])')];
@@ -28,19 +31,31 @@
    */
   function addFlags(code) {
     const commands = [...code.textContent.matchAll(START)].filter(([, name]) => TRANSLATED.includes(name));
-    return commands.map((command) => {
-      // The highlighter may have split the command into several text nodes.
-      const texts = document.createTreeWalker(code, NodeFilter.SHOW_TEXT);
-      let offset = command.index + command[0].length;
-      let text = /** @type {Text} */ (texts.nextNode());
-      while (offset > text.length) {
-        offset -= text.length;
-        text = /** @type {Text} */ (texts.nextNode());
-      }
-      const flag = document.createElement('span');
-      text.splitText(offset).before(flag);
-      return flag;
-    });
+    return commands.map((command) => insertSpan(code, command.index + command[0].length));
+  }
+
+  /**
+   * Puts an empty span, for LAB_LANGUAGE, before each command that starts a system's containers.
+   * @param {Element} code
+   */
+  function addVariables(code) {
+    return [...code.textContent.matchAll(COMPOSE_UP)].map((command) => insertSpan(code, command.index));
+  }
+
+  /**
+   * @param {Element} code
+   * @param {number} offset in the element's text, which the highlighter may have split into several nodes
+   */
+  function insertSpan(code, offset) {
+    const texts = document.createTreeWalker(code, NodeFilter.SHOW_TEXT);
+    let text = /** @type {Text} */ (texts.nextNode());
+    while (offset > text.length) {
+      offset -= text.length;
+      text = /** @type {Text} */ (texts.nextNode());
+    }
+    const span = document.createElement('span');
+    text.splitText(offset).before(span);
+    return span;
   }
 
   /**
@@ -119,6 +134,7 @@
   /** @param {string} language */
   function show(language) {
     for (const flag of flags) flag.textContent = language === 'cpp' ? '' : ` --in ${language}`;
+    for (const variable of variables) variable.textContent = language === 'cpp' ? '' : `LAB_LANGUAGE=${language} `;
     for (const name of names) name.textContent = name.getAttribute(`data-${language}`) ?? name.getAttribute('data-cpp');
     for (const group of groups) {
       const selected = group.find((one) => one.language === language) ?? group[0];

@@ -5,7 +5,7 @@
 # In another terminal: docker compose kill broker, docker compose start broker, docker compose stop worker-1.
 # The first build takes a few minutes. docker compose down --volumes removes the containers and their data.
 #
-# For the core in Python (or typescript): LAB_LANGUAGE=python docker compose up --build
+# For the core and the clients in Python (or typescript): LAB_LANGUAGE=python docker compose up --build
 
 x-worker: &worker
   image: lab-queue:${LAB_LANGUAGE:-latest}
@@ -38,19 +38,19 @@ services:
 
   producer:
     <<: *worker
-    command: producer --server broker:4100
+    command: in-language producer --server broker:4100 --rate 2 --count 999999999
 
   worker-1:
     <<: *worker
-    command: worker --server broker:4100 --name worker-1 --work-ms 800 --visibility-ms 5000
+    command: in-language worker --server broker:4100 --name worker-1 --work-ms 800 --visibility-ms 5000
 
   worker-2:
     <<: *worker
-    command: worker --server broker:4100 --name worker-2 --work-ms 800 --visibility-ms 5000
+    command: in-language worker --server broker:4100 --name worker-2 --work-ms 800 --visibility-ms 5000
 
   worker-3:
     <<: *worker
-    command: worker --server broker:4100 --name worker-3 --work-ms 800 --visibility-ms 5000
+    command: in-language worker --server broker:4100 --name worker-3 --work-ms 800 --visibility-ms 5000
 
 volumes:
   data:

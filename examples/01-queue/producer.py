@@ -14,9 +14,12 @@ def read_flags():
     parser.add_argument("--server", default="127.0.0.1:4100", type=address, metavar="HOST:PORT")
     parser.add_argument("--queue", default="demo", metavar="NAME")
     parser.add_argument("--count", default=10, type=int, metavar="N", help="tasks, at least 1")
+    parser.add_argument("--rate", default=1000, type=int, metavar="N", help="most tasks per second")
     flags = parser.parse_args()
     if flags.count < 1:
         parser.error("--count must be 1 or more")
+    if flags.rate < 1:
+        parser.error("--rate must be 1 or more")
     return flags
 
 
@@ -41,6 +44,7 @@ def main() -> int:
             print(f"job {number}  not stored: {answer.get('detail', NOT_A_BROKER)}", file=sys.stderr)
             return 1
         print(f"task {answer['ids'][0]}  stored", flush=True)
+        stopping.wait(1 / flags.rate)
     return 0
 
 

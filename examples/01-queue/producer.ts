@@ -1,11 +1,11 @@
 // ANCHOR: all
 // A producer in TypeScript: enqueues tasks one at a time.
 //
-//   node producer.ts [--server HOST:PORT] [--queue NAME] [--count N]
+//   node producer.ts [--server HOST:PORT] [--queue NAME] [--count N] [--rate PER_SECOND]
 import { randomUUID } from "node:crypto";
-import { ask, notABroker, readFlags, stopping } from "./client.ts";
+import { ask, notABroker, pause, readFlags, stopping } from "./client.ts";
 
-const flags = readFlags({ server: "127.0.0.1:4100", queue: "demo", count: 10 });
+const flags = readFlags({ server: "127.0.0.1:4100", queue: "demo", count: 10, rate: 1000 });
 const url = `http://${flags.server}/queues/${encodeURIComponent(flags.queue)}/tasks`;
 // Unique per run. If a new run reused the keys, the broker would drop its tasks as duplicates.
 const run = randomUUID();
@@ -23,6 +23,7 @@ for (let number = 1; number <= flags.count && !stopping(); ++number) {
     break;
   } else {
     console.log(`task ${answer.body.ids[0]}  stored`);
+    await pause(1000 / flags.rate);
   }
 }
 // ANCHOR_END: all

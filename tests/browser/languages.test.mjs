@@ -8,6 +8,7 @@ import { inaccessible, open, SAMPLE, shot, tabTo, trouble, visit, wider } from '
 
 const CHAPTER = '/chapter.html';
 const EXPLICIT = './lab exercise reset retry --in cpp';
+const COMPOSE = 'docker compose -f examples/01-queue/docker-compose.yml';
 const LIST = `import exercises, json
 print(json.dumps({name: list(one.languages) for name, one in exercises.read_exercises().items()}))`;
 const EXERCISES = JSON.parse(execFileSync('python3', ['-B', '-c', LIST], { cwd: 'tools/exercise' }));
@@ -17,8 +18,10 @@ before(async () => {
   const html = readFileSync(SAMPLE + CHAPTER, 'utf8');
   const commands = [...Object.keys(EXERCISES).map((name) => `./lab exercise start ${name}`), EXPLICIT];
   const inline = commands.map((command) => `<code>${command}</code>`).join(' ');
+  const compose = `<code class="language-console">$ ${COMPOSE} up\n$ ${COMPOSE} down</code>`;
   const pages = {
     '/commands.html': html.replace('</main>', `<p id="commands">${inline}</p></main>`),
+    '/compose.html': html.replace('</main>', () => `<pre id="compose">${compose}</pre></main>`),
     '/no-python.html': html.replace(/<details>\s*<summary>Python.*?<\/details>/s, ''),
   };
   sample = await open(pages, SAMPLE);
@@ -75,6 +78,14 @@ test('arrow keys, Home and End select a tab without turning the page', async () 
   assert.deepEqual(await page.evaluate(() => window.bubbled), []);
   await page.keyboard.press('Tab');
   assert.equal(await page.locator(':focus').getAttribute('role'), 'tabpanel');
+});
+
+test('Compose starts its containers in the chosen language', async () => {
+  const page = await opened('/compose.html');
+  for (const [name, variable] of Object.entries({ Python: 'LAB_LANGUAGE=python ', 'C++': '' })) {
+    await choose(page, name);
+    assert.equal(await page.locator('#compose code').textContent(), `$ ${variable}${COMPOSE} up\n$ ${COMPOSE} down`);
+  }
 });
 
 test('the copied command starts the exercise in the chosen language', async () => {

@@ -100,14 +100,17 @@ class ComposeTest(unittest.TestCase):
         ]
         self.assertEqual(hosts, ["127.0.0.1"] if published else [])
 
+    def commands_in(self, service: str) -> list[str]:
+        top = ["docker", "top", self.container(service)["Id"], "-o", "pid,args"]
+        listed = subprocess.check_output(top, text=True)
+        return [line.split(maxsplit=1)[1].strip() for line in listed.splitlines()]
+
     def check_core(self, service: str):
         """The language's core runs there as a process, and no other."""
         cores = tomllib.loads((ROOT / "examples" / self.folder / "system.toml").read_text())["cores"]
 
         def running() -> list[str]:
-            top = ["docker", "top", self.container(service)["Id"], "-o", "pid,args"]
-            listed = subprocess.check_output(top, text=True)
-            commands = [line.split(maxsplit=1)[1].strip() for line in listed.splitlines()]
+            commands = self.commands_in(service)
             return [language for language, command in cores.items() if command in commands]
 
         self.wait_for(lambda: running() == ([self.language] if self.language else []), f"the core of {service}")

@@ -36,6 +36,9 @@ class Queue(ComposeTest):
         workers = SERVICES[2:]
         self.wait_for_more("done in", *workers)
         self.check_core("broker")
+        suffix = {"python": ".py", "typescript": ".ts"}[self.language]
+        for client in SERVICES[1:]:
+            self.assertIn(client.partition("-")[0] + suffix, " ".join(self.commands_in(client)))
         self.compose("stop", *workers)
         before = self.tasks("stored", "producer")
         self.wait_for(lambda: len(self.tasks("stored", "producer") - before) >= 3, "a backlog")

@@ -223,7 +223,7 @@ class OtherClients(ClientTest):
 
     def test_help_names_the_flags(self):
         for language in ("Python", "TypeScript"):
-            for role, own in (("producer", "--count"), ("worker", "--name")):
+            for role, own in (("producer", "--count"), ("producer", "--rate"), ("worker", "--name")):
                 with self.subTest(language=language, role=role):
                     asked = self.client(language, role, "localhost:1", "--help")
                     self.assertEqual(asked.wait(), 0)

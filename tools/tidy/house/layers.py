@@ -149,10 +149,10 @@ def allowed(part: str, file: str, layers: Layers) -> set[str]:
 
 def check_asio(sources: list[Source]) -> Iterator[Problem]:
     """Asio and Beast cost seconds in every file that reads them, directly or through a header of
-    ours: a few files of lib/net may, and what measures the network against them."""
+    ours: a few files of lib/net may, one file of the small host, and what measures the network against them."""
     readers = [source for source in asio_readers(sources) if source.kind == ".cpp"]
     for source in readers:
-        if not source.path.startswith(("lib/net/", "bench/")):
+        if not source.path.startswith(("lib/net/", "bench/", "exercises/raft/small_host/main.cpp")):
             message = "includes Asio or Beast, perhaps through a header: only lib/net does"
             yield Problem(source.path, 1, "asio", message)
     counted = [source for source in readers

@@ -1,0 +1,135 @@
+// The data folder: one append-only file of records. Each record is a frame (wire/frame.hpp).
+#pragma once
+
+#include <fcntl.h>
+#include <sys/file.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <cstring>
+#include <filesystem>
+#include <fstream>
+#include <iterator>
+
+#include "messages_wire.hpp"
+#include "text.hpp"
+#include "wire/frame.hpp"
+
+namespace small_host {
+
+/// Every error stops the process. The files stay open, and the folder locked, until it exits.
+class Log {
+ public:
+  using Start = core::Start<raft::Protocol>;
+  using Write = core::Write<raft::Protocol>;
+
+  /// Opens the folder for the node named `owner`, and returns the core's first input.
+  Start open(const std::filesystem::path& folder, const std::string& owner) {
+    path_ = folder / "log";
+    create_folder(std::filesystem::absolute(folder));
+    if (std::filesystem::exists(folder / "identity")) refuse("is in a full server's folder");
+    const int lock = ::open((folder / "lock").c_str(), O_RDWR | O_CREAT, 0600);
+    check(lock >= 0, "lock");
+    if (::flock(lock, LOCK_EX | LOCK_NB) != 0) refuse("is in use by another process");
+    file_ = ::open(path_.c_str(), O_RDWR | O_CREAT | O_APPEND, 0600);
+    check(file_ >= 0, "open");
+    sync_folder(folder);
+
+    Start start;
+    for (const wire::Frame& record : recover()) {
+      if (record.kind == start_record) {
+        const std::string name(record.payload.view());
+        if (name != owner) refuse("belongs to " + name);
+        ++start.incarnation;
+      } else {
+        const auto write = wire::decode<Write>(record.payload);
+        if (!write) refuse("is damaged: " + write.error().what);
+        start.recovered.log.push_back(*write);
+        start.recovered.last_control = write->seq;
+      }
+    }
+    drop_torn_record();
+    append(start_record, owner);
+    ++start.incarnation;
+    return start;
+  }
+
+  /// Returns once the write is durable.
+  void append(const Write& write) { append(write_record, wire::encode(write)); }
+
+ private:
+  static constexpr std::uint16_t start_record = 1;  // one for each start of the node
+  static constexpr std::uint16_t write_record = 2;
+
+  // ANCHOR: append
+  void append(std::uint16_t kind, std::string_view payload) {
+    std::string record;
+    wire::append_frame(record, kind, payload);
+    while (!record.empty()) {  // write() may take only a part
+      const ssize_t written = ::write(file_, record.data(), record.size());
+      check(written > 0, "write and sync");
+      record.erase(0, static_cast<std::size_t>(written));
+    }
+    check(::fsync(file_) == 0, "sync");  // a failure stops the process
+  }
+  // ANCHOR_END: append
+
+  // ANCHOR: recover
+  std::vector<wire::Frame> recover() {
+    wire::FrameReader reader(wire::default_max_bytes);
+    reader.feed(read_file());
+    std::vector<wire::Frame> records;
+    while (true) {
+      const auto next = reader.next();
+      intact_bytes_ = reader.consumed();
+      if (!next) refuse("is damaged after byte " + std::to_string(intact_bytes_));
+      const std::optional<wire::Frame>& record = next.value();
+      if (!record) return records;  // the file ends here, or inside this record
+      records.push_back(*record);
+    }
+  }
+
+  void drop_torn_record() {
+    if (std::filesystem::file_size(path_) == intact_bytes_) return;
+    std::filesystem::resize_file(path_, intact_bytes_);
+    print_line("Dropped a torn record at the end of " + path_);
+  }
+  // ANCHOR_END: recover
+
+  std::string read_file() const {
+    std::string bytes(std::filesystem::file_size(path_), '\0');
+    std::ifstream file(path_, std::ios::binary);
+    check(file.read(bytes.data(), std::ssize(bytes)).good(), "read");
+    return bytes;
+  }
+
+  void create_folder(const std::filesystem::path& folder) const {
+    if (std::filesystem::exists(folder)) return;
+    create_folder(folder.parent_path());
+    std::filesystem::create_directory(folder);
+    sync_folder(folder.parent_path());
+  }
+
+  /// A new file's name is stored in its folder, and syncing the file does not sync the name.
+  void sync_folder(const std::filesystem::path& folder) const {
+    const int handle = ::open(folder.c_str(), O_RDONLY);
+    check(handle >= 0 && ::fsync(handle) == 0, "sync the folder of");
+    ::close(handle);
+  }
+
+  void check(bool succeeded, const char* action) const {
+    if (succeeded) return;
+    const std::string cause = std::strerror(errno);
+    stop("Cannot " + std::string(action) + " " + path_ + ": " + cause + ". The node has stopped.");
+  }
+
+  [[noreturn]] void refuse(const std::string& reason) const {
+    stop(path_ + " " + reason + ".\nNothing was changed. Check --data-dir, or see README.md.");
+  }
+
+  std::string path_;
+  int file_ = -1;
+  std::uint64_t intact_bytes_ = 0;  // the length of the complete records that recover() found
+};
+
+}  // namespace small_host

@@ -1,0 +1,21 @@
+// One Raft node as a server. Asio and Beast compile slowly, so no other .cpp file includes them.
+#include "host.hpp"
+
+int main(int argc, char** argv) {
+  using namespace small_host;
+  const Options options = parse_options({argv + 1, argv + argc});
+  figure2::AnyNode::use(figure2::node_maker());
+  asio::io_context loop;
+  try {
+    Log log;
+    const Log::Start start = log.open(options.data_dir, options.owner);
+    Host host(loop, options, log);
+    print_line("Listening on http://" + options.for_clients.text() + ", with data in " +
+               options.data_dir + " (incarnation " + std::to_string(start.incarnation) + ")");
+    print_line(limitations);
+    host.step(start);
+    loop.run();
+  } catch (const std::exception& error) {
+    stop(std::string("The node has stopped: ") + error.what());
+  }
+}

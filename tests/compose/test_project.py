@@ -1,0 +1,40 @@
+"""The project of `./lab exercise project raft` in containers."""
+
+import shutil
+import subprocess
+import tempfile
+from pathlib import Path
+
+from composetest import ROOT, ComposeTest
+
+NODES = range(1, 6)
+
+
+class Project(ComposeTest):
+    port_variables = tuple(f"RAFT_PORT_{node}" for node in NODES)
+
+    def test_a_write_survives_the_leader_in_cpp(self):
+        self.check_project("exercises/raft/node.cpp")
+
+    def test_a_write_survives_the_leader_in_python(self):
+        self.check_project("examples/04-consensus/node.py")
+
+    def check_project(self, solution):
+        home = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        answer, self.folder = home / "raft", home / "project"
+        answer.mkdir()
+        shutil.copy(ROOT / solution, answer)
+        subprocess.run([ROOT / "tools/exercise/exercise", "project", answer, self.folder], check=True)
+        self.with_each_compose(self.kill_the_leader, languages=[""])
+
+    def accepted_by(self, *request):
+        return self.wait_for(lambda: [node for node in NODES if self.ask(node, *request) is not None], "a leader")[0]
+
+    def kill_the_leader(self):
+        leader = self.accepted_by("/kv/a", "PUT", b"before")
+        self.check_container(f"node-{leader}", published=True)
+        self.compose("kill", f"node-{leader}")
+        self.accepted_by("/kv/b", "PUT", b"after")
+        self.compose("start", f"node-{leader}")
+        self.wait_for(lambda: self.ask(leader, "/kv/b?consistency=stale") == b"after", "the old leader to catch up")
+        self.assertEqual(self.ask(leader, "/kv/a?consistency=stale"), b"before")

@@ -106,7 +106,7 @@ const progress = (() => {
   if (opened) {
     const part = partOf(opened.href);
     if (part) document.querySelector('main h1')?.before(make('p', { className: 'eyebrow' }, part));
-    const isOnMap = /^(Session|Your own design|Final project)/.test(part) && !opened.closest('.section');
+    const isOnMap = /^(Session|Your own|Final project)/.test(part) && !opened.closest('.section');
     if (isOnMap) course.save(KEYS.last, page);
     for (const heading of document.querySelectorAll('main :is(h2, h3)[id^="exercise-"]')) addExerciseBox(heading);
     if (!document.querySelector('.hero')) {

@@ -23,7 +23,7 @@ CONFIG = {
     "snapshot_bytes": 2**52,  # never reached, because this host has no snapshots
 }
 REFUSALS = {
-    "no_leader": (503, "This node cannot reach a leader. Retry shortly; a new cluster needs all of its nodes."),
+    "no_leader": (503, "This node cannot reach a leader. Retry when a majority of the nodes is running."),
     "too_few_nodes": (503, "Too few replicas are reachable for this level. Retry, or read with level=one."),
     "too_old": (504, "Too few replicas responded in time with a version that is new enough. Retry the read."),
     "too_busy": (429, "Too many requests are pending. Retry shortly."),

@@ -93,13 +93,17 @@ def crossed_commits(trial: Trial) -> None:
     shop = Shop(trial, "CREATE TRIGGER gate AFTER INSERT ON outbox FOR EACH ROW EXECUTE FUNCTION gate_trigger();"
                        "CREATE CONSTRAINT TRIGGER late AFTER INSERT ON outbox INITIALLY DEFERRED FOR EACH ROW "
                        "EXECUTE FUNCTION gate_trigger()")
-    pat, ann = (shop.db.connect(f"{shop.db.url}?application_name={name}") for name in ("pat", "ann"))
+
+    def add_as(name: str, key: str, number: int) -> None:
+        """The thread owns its connection, because after a violation it may outlast the cleanup."""
+        with psycopg.connect(shop.db.url, autocommit=True, application_name=name) as db:
+            shop.add(key, number, db)
 
     def race(key: str) -> None:
         shop.db.hold("pat")
-        first = trial.threads.submit(shop.add, key, 1, pat)
+        first = trial.threads.submit(add_as, "pat", key, 1)
         shop.db.wait_until_held("pat")
-        second = trial.threads.submit(shop.add, key, 2, ann)
+        second = trial.threads.submit(add_as, "ann", key, 2)
         trial.eventually(lambda: second.done() or shop.db.is_waiting("ann"), "add did not return")
         has_overtaken = second.done()
         shop.db.release("pat")

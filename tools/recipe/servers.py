@@ -104,6 +104,7 @@ class Service(Process):
         deadline = time.monotonic() + TIMEOUT_S
         while not self.is_ready():
             if self.process.poll() is not None or time.monotonic() > deadline:
+                self.kill()  # or it would compete with the next test's server
                 log = (self.directory / "log").read_text()[-600:].strip()
                 raise Failure(f"{type(self).__name__} did not start. Its log ends with:\n{log}")
             time.sleep(0.05)

@@ -26,7 +26,9 @@ FALLBACKS = threading.Semaphore(4)  # selects at once in this process, while Red
 # An entry is a hash, so no caption can be mistaken for a lease. It counts only in the
 # epoch that made it, because a restart or a failover can bring deleted entries back.
 GET_OR_LEASE = """
-local epoch = redis.call('INFO', 'replication'):match('master_replid:(%x+)')
+local info = redis.call('INFO', 'replication')
+if not info:find('role:master', 1, true) then return redis.error_reply('READONLY this is a replica') end
+local epoch = info:match('master_replid:(%x+)')
 local entry = redis.call('HMGET', KEYS[1], 'epoch', 'value')
 if entry[1] == epoch then
   if entry[2] then return {'hit', entry[2]} end
@@ -53,12 +55,18 @@ UPSERT = """INSERT INTO captions VALUES (%s, %s)
             ON CONFLICT (photo) DO UPDATE SET caption = excluded.caption"""
 
 
+def is_outage(error: redis.RedisError) -> bool:
+    """Redis is unreachable, can't save to its disk, has too few replicas, or is stuck in a script."""
+    return (isinstance(error, (redis.ConnectionError, redis.TimeoutError))
+            or any(code in str(error) for code in ("MISCONF", "NOREPLICAS", "BUSY")))
+
+
 class Captions:
     """Use one for each thread, and make a new one after a database error."""
 
     def __init__(self, postgres_url: str, redis_url: str) -> None:
         # With autocommit, each select sees every commit, and each write commits at once.
-        self.db = psycopg.connect(postgres_url, autocommit=True)
+        self.db = psycopg.connect(postgres_url, autocommit=True, target_session_attrs="primary")
         # Retries must be off: a late duplicate could renew a lease that was revoked.
         self.cache = redis.Redis.from_url(redis_url, retry=Retry(NoBackoff(), 0),
                                           socket_timeout=REDIS_S, socket_connect_timeout=REDIS_S)
@@ -73,7 +81,9 @@ class Captions:
             lease = secrets.token_hex(16)
             try:
                 state, value = self.get_or_lease([key], [lease, LEASE_S])
-            except (redis.ConnectionError, redis.TimeoutError) as error:
+            except redis.RedisError as error:
+                if not is_outage(error):
+                    raise
                 return self.read_without_cache(photo, error)
             if state == b"lease":
                 return self.select_and_fill(photo, key, lease)
@@ -100,7 +110,7 @@ class Captions:
                 self.release([key], [lease])
 
     def read_without_cache(self, photo: int, error: redis.RedisError) -> str | None:
-        logging.warning("Redis is unreachable: %s", error)
+        logging.warning("Redis is unavailable: %s", error)
         if not FALLBACKS.acquire(timeout=1):
             raise error  # reject this read, or the whole site's load would reach the database
         try:

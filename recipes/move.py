@@ -8,8 +8,8 @@ import logging
 import signal
 import sys
 import time
-from collections.abc import Iterator
-from contextlib import contextmanager
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager, suppress
 from typing import Any
 
 import psycopg
@@ -17,6 +17,8 @@ from psycopg import Connection, sql
 
 DRAIN_S = 10
 READERS_S = 2
+DEADLOCK_RETRIES = 20
+SIGNALS_RECEIVED: list[int] = []
 TABLES = "SELECT string_agg(name::text, ', ') FROM move.tables"
 CLOSED = "SELECT move.is_closed()"
 CHECKSUMS = "SELECT * FROM move.checksums() ORDER BY 1"
@@ -37,6 +39,20 @@ OWNER_IS_LOCKED_OUT = """SELECT true FROM move.tables JOIN pg_class ON oid = nam
                          WHERE NOT has_table_privilege(relowner, oid, 'SELECT')"""
 REPLICA_TRIGGER = """SELECT tgname FROM pg_trigger
                      WHERE tgrelid IN (TABLE move.tables) AND tgenabled IN ('A', 'R')"""
+FORCED_POLICY = """SELECT name FROM move.tables JOIN pg_class ON oid = name
+                   JOIN pg_roles AS r ON r.oid = relowner AND NOT (rolsuper OR rolbypassrls)
+                   WHERE relrowsecurity AND relforcerowsecurity"""
+# Unlike the system identifier, the start time differs between a server and its restored backup.
+SERVER = "SELECT extract(epoch FROM pg_postmaster_start_time())"
+DEFAULT_TIMEOUT = "SELECT reset_val::int FROM pg_settings WHERE name = 'statement_timeout'"
+OTHER_MOVE = """SELECT true FROM pg_replication_slots
+                WHERE slot_name = 'move' AND (database <> current_database() OR active AND %s)"""
+VIEWS = """SELECT string_agg(DISTINCT ev_class::regclass::text, ', ') FROM pg_rewrite JOIN pg_depend
+           ON (classid, objid) = ('pg_rewrite'::regclass, oid)
+           WHERE refobjid IN (TABLE move.tables) AND ev_class <> 'move.tables'::regclass"""
+LONG_TRANSACTION = """SELECT pid FROM pg_locks JOIN pg_stat_activity USING (pid)
+                      WHERE relation IN (TABLE move.tables) AND datname = current_database()
+                        AND backend_type = 'client backend' AND now() - xact_start > '1s'"""
 STATUS = f"""
 SELECT CASE WHEN move.is_closed() THEN 'closed' ELSE 'open' END
 UNION ALL SELECT pg_size_pretty(pg_current_wal_lsn() - confirmed_flush_lsn) || ' of log to send' {SLOT}
@@ -76,6 +92,34 @@ def connect(url: str) -> Iterator[Connection]:
     with session(url) as db:
         db.execute(TAKE_OVER)  # disconnects an earlier run, which may be only paused
         yield db
+
+
+def retry_deadlocks(action: Callable[[], object]) -> object:
+    """The application may lock the tables in another order. Giving up our locks lets it go on."""
+    for _ in range(DEADLOCK_RETRIES):
+        with suppress(psycopg.errors.DeadlockDetected):
+            return action()
+        time.sleep(0.3)
+    return action()
+
+
+def check_servers(source_url: str, target_url: str) -> None:
+    with session(source_url) as source, session(target_url) as target:
+        require(ask(source, SERVER) != ask(target, SERVER), "both addresses lead to the same server")
+        require(ask(source, "SHOW wal_level") == "logical", "the source needs wal_level = logical")
+        for name, db in (("source", source), ("target", target)):
+            require(ask(db, "SHOW is_superuser") == "on", f"connect to the {name} as a superuser")
+            require(db.info.server_version >= 150000, f"the {name} needs PostgreSQL 15 or later")
+            require(not ask(db, DEFAULT_TIMEOUT), f"the {name}'s statement_timeout could end the copy: "
+                    "run ALTER ROLE CURRENT_USER SET statement_timeout = 0 there")
+        is_new_target = not ask(target, SUBSCRIPTION)
+        require(not ask(source, OTHER_MOVE, is_new_target), "the source's server is in another move")
+
+
+def check_tables(source: Connection, target: Connection) -> None:
+    obstacles = [f"on the {name}, {obstacle}" for name, db in (("source", source), ("target", target))
+                 for (obstacle,) in db.execute("SELECT move.obstacles() ORDER BY 1")]
+    require(not obstacles, "\n".join(obstacles))
 
 
 def drain(source: Connection) -> None:
@@ -131,9 +175,9 @@ def unlink(source: Connection, target: Connection) -> None:
 
 def start(source_url: str, target_url: str) -> None:
     """Begins the copy, or begins it again. Discards what a closed target has."""
+    check_servers(source_url, target_url)
     with connect(source_url) as source, connect(target_url) as target:
-        obstacle = ask(source, "SELECT move.obstacles()")
-        require(not obstacle, obstacle)
+        check_tables(source, target)
         tables = ask(source, TABLES)
         require(tables == ask(target, TABLES), "move.tables differs between the servers")
         require(not ask(source, CLOSED), "the source is closed, so it may be out of date")
@@ -147,14 +191,19 @@ def start(source_url: str, target_url: str) -> None:
             as_superuser = ask(target, OWNER_IS_LOCKED_OUT)
             trigger = as_superuser and ask(target, REPLICA_TRIGGER)
             require(not trigger, f"the target's trigger {trigger} would run as a superuser")
+            is_16_or_later = target.info.server_version >= 160000
+            forced = is_16_or_later and not as_superuser and ask(target, FORCED_POLICY)
+            require(not forced, f"FORCE ROW LEVEL SECURITY on the target's {forced} blocks the copy")
         unlink(source, target)
         unlink(target, source)
         target.execute(f"SET LOCAL session_replication_role = replica; TRUNCATE {tables}")
         source.execute(f"CREATE PUBLICATION move FOR TABLE {tables}")
-        options = "WITH (run_as_owner)" if as_superuser and target.info.server_version >= 160000 else ""
+        options = "WITH (run_as_owner)" if as_superuser and is_16_or_later else ""
         subscribe = sql.SQL("CREATE SUBSCRIPTION move CONNECTION {} PUBLICATION move {}")
         target.execute(subscribe.format(source_url, sql.SQL(options)))
         logging.info("The copy has begun. Run status until every table is copied, and then switch.")
+        if views := ask(source, VIEWS):
+            logging.warning("These views may return old rows after the switch: %s", views)
 
 
 # ANCHOR: switch
@@ -184,11 +233,21 @@ def switch(source_url: str, target_url: str) -> None:
         if ask(target, CLOSED):
             require(ask(target, COPIED), "the initial copy has not finished")
             reopen(source)  # an earlier switch may have died in the gap
-            verify(source, target, source_url)
-            cut_over(source, target)
+            retry_deadlocks(lambda: verify(source, target, source_url))
+            check_tables(source, target)  # a grant may have changed since the start
+            retry_deadlocks(lambda: cut_over(source, target))
         require(ask(source, CLOSED), "no move has been started")
         unlink(source, target)
         logging.info("The target is in use. Run finish when you no longer need a way back.")
+
+
+def recover(source_url: str, target_url: str) -> None:
+    """A signal may have interrupted the reopening itself, or left a connection unusable."""
+    with suppress(psycopg.Error), connect(source_url) as source:
+        if ask(source, CLOSED):
+            with connect(target_url) as target:
+                if ask(target, CLOSED) and ask(target, SUBSCRIPTION):
+                    reopen(source)
 
 
 def cancel(source_url: str, target_url: str) -> None:
@@ -201,15 +260,23 @@ def cancel(source_url: str, target_url: str) -> None:
         unlink(source, target)
 
 
+def uninstall(db: Connection) -> None:
+    """On the open server, DROP TRIGGER waits even for readers, and the site queues behind it."""
+    pid = not ask(db, CLOSED) and ask(db, LONG_TRANSACTION)
+    require(not pid, f"process {pid} has a long transaction on the open server: wait until it ends")
+    db.execute("SET lock_timeout = '200ms'")
+    retry_deadlocks(lambda: db.execute("CALL move.uninstall()"))
+
+
 def finish(source_url: str, target_url: str) -> None:
     """Removes move.sql from both servers. The closed one keeps its rows, and stays closed."""
     with connect(source_url) as source, connect(target_url) as target:
         require(not ask(source, SUBSCRIPTION) and not ask(target, SUBSCRIPTION),
                 "a move is in progress: run switch or cancel first")
         unlink(source, target)
-        for db in (source, target):
-            if ask(db, "SELECT to_regnamespace('move')"):
-                db.execute("CALL move.uninstall()")
+        installed = [db for db in (source, target) if ask(db, "SELECT to_regnamespace('move')")]
+        for db in sorted(installed, key=lambda db: ask(db, CLOSED)):  # the open server may refuse
+            uninstall(db)
 
 
 def status(source_url: str, target_url: str) -> None:
@@ -224,13 +291,20 @@ def status(source_url: str, target_url: str) -> None:
             print(f"{name}: unknown, because", str(error).partition("\n")[0])
 
 
+def interrupt(number: int, _frame: object) -> None:
+    """A lost terminal sends SIGHUP twice, so only Ctrl-C may interrupt the cleanup."""
+    if number == signal.SIGINT or not SIGNALS_RECEIVED:
+        SIGNALS_RECEIVED.append(number)
+        raise KeyboardInterrupt
+
+
 if __name__ == "__main__":
     steps = {step.__name__: step for step in (start, status, switch, cancel, finish)}
     if len(sys.argv) != 4 or sys.argv[1] not in steps:
         sys.exit(f"usage: move.py {'|'.join(steps)} SOURCE_URL TARGET_URL")
     logging.basicConfig(level=logging.INFO, format="%(message)s")
-    for ending in (signal.SIGHUP, signal.SIGTERM):  # like Ctrl-C, so that switch reopens the source
-        signal.signal(ending, signal.default_int_handler)
+    for ending in (signal.SIGINT, signal.SIGHUP, signal.SIGTERM):
+        signal.signal(ending, interrupt)
     try:
         steps[sys.argv[1]](*sys.argv[2:])
     except (Refused, psycopg.Error, KeyboardInterrupt) as error:
@@ -238,6 +312,8 @@ if __name__ == "__main__":
         logging.error("It is safe to repeat this step, or to run cancel.")
         sys.exit(1)
     finally:
+        if sys.argv[1] == "switch" and SIGNALS_RECEIVED:
+            recover(*sys.argv[2:])
         if sys.argv[1] != "status":
             status(*sys.argv[2:])
 # ANCHOR_END: all

@@ -36,6 +36,7 @@ CACHE = {
     "a lease is released": ("self.release([key], [lease])", "pass", "failed-select", "nobody filled"),
     "a failed DEL fails the write": (DELETE_KEY, SWALLOW + DELETE_KEY, "redis-down", "stale"),
     "reads go on without Redis": ("return self.read_without_cache(photo, error)", "raise", "redis-down", "Connection"),
+    "or if Redis cannot save": ('"MISCONF", ', "", "failed-save", "MISCONF"),
     "only a few of them": ("Semaphore(4)", "Semaphore(99)", "redis-down", "at once"),
     "no retries": (" retry=Retry(NoBackoff(), 0),", "", "late-duplicate", "stale"),
 }
@@ -104,7 +105,7 @@ MOVE = {
     "synchronous_commit": ("; SET synchronous_commit = on", "", "lagging-copy", "is behind"),
     "lock_timeout": ("SET lock_timeout = '2s'; ", "", "open-transactions", "did not return"),
     "the trigger": ("INSERT OR UPDATE OR DELETE OR TRUNCATE", "TRUNCATE", "there-and-back", "already in use"),
-    "reads are rejected": ("CALL move.for_each_table('REVOKE SELECT ON %s FROM web');", "", "there-and-back", "SELECT"),
+    "reads are rejected": ("CALL move.for_each_table('REVOKE SELECT ON %s FROM %s');", "", "there-and-back", "SELECT"),
     "the drain": ("            drain(source)\n", "", "open-transactions", "rows"),
     "the comparison": ("not differing,", "True,", "damaged-copy", "1000 of 1001"),
     "reopening after a refusal": ("reopen(source)  # safe", "#", "busy-servers", "0 servers"),
@@ -130,6 +131,12 @@ MOVE = {
     "a replica identity": ("relreplident NOT IN ('d', 'f')", "false", "unfit-tables", "no replica identity"),
     "no hidden sequences": ("provolatile <> 'i'", "false", "unfit-tables", "hidden sequence"),
     "the same tables": ("tables == ask(target, TABLES)", "True", "unfit-tables", "different lists"),
+    "a direct grant": (") IS NOT TRUE", ") IS FALSE", "unusual-grants", "some columns"),
+    "no group's grant": ("pg_has_role(role, oid, 'USAGE')", "false", "unusual-grants", "group"),
+    "grants are checked again": ("check_tables(source, target)  #", "#", "unusual-grants", "hidden column"),
+    "the pause is retried": ("retry_deadlocks(lambda: verify", "(verify", "crossed-locks", "deadlock"),
+    "the gap is retried": ("retry_deadlocks(lambda: cut_over", "(cut_over", "crossed-locks", "deadlock"),
+    "one order of columns": ("ORDER BY attname", "ORDER BY attnum", "there-and-back", "tables differ"),
     "a missing slot": ("if ask(target, SUBSCRIPTION) and not", "if False and not", "lost-slot", "slot"),
 }
 

@@ -1,9 +1,11 @@
 """The recipes on real servers. ./lab recipe NAME --seeds A..B runs more seeds."""
 
+import runpy
 import signal
 import subprocess
 import sys
 import tempfile
+import time
 import unittest
 from contextlib import ExitStack
 from pathlib import Path
@@ -13,8 +15,8 @@ sys.path += [str(ROOT / "tools/postgres"), str(ROOT / "tools/recipe")]
 from attack_move import GATE_DDL, Site  # noqa: E402
 from attacks import OBVIOUS_TIMEOUT_S, RECIPES, TIMEOUT_S, attacks_on, sql_for  # noqa: E402
 from safeguards import NEEDS_POSTGRESQL_16, SAFEGUARDS  # noqa: E402
-from servers import Servers  # noqa: E402
-from trial import Trial, attempt  # noqa: E402
+from servers import Postgres, Redis, Servers  # noqa: E402
+from trial import CallFailed, Trial, attempt  # noqa: E402
 
 COMMAND = ROOT / "tools/recipe/recipe"
 cleanup = ExitStack()
@@ -56,6 +58,19 @@ class Attacked:
 class Cache(Attacked, unittest.TestCase):
     recipe, obvious_failure = "cache", ("late-fill", "stale read: 'old'")
 
+    def test_replicas_are_refused(self):
+        own = self.enterContext(ExitStack())
+        postgres, redis = Postgres(own), Redis(own)
+        captions = runpy.run_path(str(RECIPES / "cache.py"))["Captions"]
+        redis.client.replicaof("127.0.0.1", servers.redis.port)
+        site = captions(postgres.url("postgres"), redis.url)
+        with site.db, site.cache, self.assertRaisesRegex(Exception, "this is a replica"):
+            site.read(1)
+        (postgres.server.directory / "data/standby.signal").touch()
+        postgres.crash_and_restart()
+        with self.assertRaisesRegex(Exception, "hot standby"):
+            captions(postgres.url("postgres"), redis.url)
+
 
 class Outbox(Attacked, unittest.TestCase):
     recipe, obvious_failure = "outbox", ("late-commit", "1 of 2 missing")
@@ -92,17 +107,76 @@ class Move(Attacked, unittest.TestCase):
         self.assertEqual(site.new.sql("SELECT FROM pg_trigger WHERE tgname = 'closed' "
                                       "UNION SELECT FROM pg_proc WHERE proname = 'reject_closed'"), [])
 
+    def held_switch(self, site, db, gate):
+        site.start()
+        db.sql(gate)
+        db.hold("script")
+        urls = [url + "?application_name=script" for url in site.forward]
+        script = self.enterContext(subprocess.Popen([sys.executable, self.file, "switch", *urls],
+                                                    stderr=subprocess.DEVNULL, stdout=subprocess.DEVNULL))
+        self.addCleanup(script.kill)
+        self.trial.eventually(db.passes, "the gap did not begin")
+        return script
+
     def test_a_hangup_in_the_gap_reopens_the_source(self):
         site = Site(self.trial)
-        site.start()
-        site.new.sql(GATE_DDL)
-        site.new.hold("script")
-        urls = [url + "?application_name=script" for url in site.forward]
-        with subprocess.Popen([sys.executable, self.file, "switch", *urls], stderr=subprocess.DEVNULL,
-                              stdout=subprocess.DEVNULL) as script:
-            self.trial.eventually(lambda: site.new.passes(), "the gap did not begin")
-            script.send_signal(signal.SIGHUP)
+        script = self.held_switch(site, site.new, GATE_DDL)
+        script.send_signal(signal.SIGHUP)
+        script.wait(TIMEOUT_S)
         site.expect_one_server_with_everything(site.old)
+
+    def test_hangups_do_not_prevent_the_reopening_after_a_refusal(self):
+        site = Site(self.trial)
+        site.old.connect().execute("BEGIN; SELECT FROM photos")
+        script = self.held_switch(site, site.old, "CREATE EVENT TRIGGER gate ON ddl_command_start "
+                                                  "WHEN TAG IN ('GRANT') EXECUTE FUNCTION gate_ddl()")
+        for _ in range(5):
+            script.send_signal(signal.SIGHUP)
+            time.sleep(0.2)
+        site.old.release("script")
+        script.wait(TIMEOUT_S)
+        site.expect_one_server_with_everything(site.old)
+
+    def test_finish_changes_nothing_beside_a_long_reader(self):
+        site = Site(self.trial)
+        site.start()
+        self.step(site, "switch")
+        (reader := site.new.connect()).execute("BEGIN; SELECT pg_sleep(1) FROM photos")
+        self.assertRaisesRegex(CallFailed, f"process {reader.info.backend_pid} ", site.mover.call, "finish",
+                               *site.forward)
+        self.assertEqual(self.step(site, "status"), "source: closed\ntarget: open\n")
+
+    def test_start_names_an_unmet_assumption_and_changes_nothing(self):
+        site = Site(self.trial)
+        site.new.sql("CREATE ROLE owner; ALTER TABLE photos OWNER TO owner")
+
+        def assert_refused(words, target=site.new.url):
+            self.assertRaisesRegex(CallFailed, words, site.mover.call, "start", site.old.url, target)
+            self.assertEqual(site.new.sql("SELECT move.is_closed()"), [(False,)])
+
+        assert_refused("same server", site.old.server.url("postgres"))
+        assert_refused("statement_timeout", site.new.url + "?options=-c%20statement_timeout%3D1h")
+        with site.old.connect(site.old.server.url("postgres")) as other:
+            other.execute("SELECT pg_create_logical_replication_slot('move', 'pgoutput', true)")
+            assert_refused("another move")
+            other.execute("SELECT pg_drop_replication_slot('move')")
+        site.old.sql("ALTER TABLE photos ADD original oid DEFAULT lo_create(0)")
+        assert_refused("large objects")
+        site.old.sql("CREATE FUNCTION tenant() RETURNS int RETURN 1;"
+                     "ALTER TABLE photos DROP original, ALTER id SET DEFAULT tenant()")
+        assert_refused("safe_functions")
+        site.old.sql("CREATE OR REPLACE VIEW move.safe_functions AS SELECT unnest(ARRAY['tenant'])")
+        site.old.sql("CREATE PUBLICATION feed FOR TABLE photos")
+        site.new.sql(f"CREATE SUBSCRIPTION feed CONNECTION '{site.old.url}' PUBLICATION feed WITH (enabled = false)")
+        assert_refused("subscription feed")
+        site.new.sql("DROP SUBSCRIPTION feed")
+        site.new.sql("ALTER TABLE photos ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY")
+        if site.new.server.version >= "PostgreSQL 16":
+            assert_refused("FORCE ROW LEVEL SECURITY")
+            site.new.sql("ALTER ROLE owner BYPASSRLS")
+        site.start()
+        self.assertIn("after the switch: short_captions", self.trial.log.read_text())
+        self.step(site, "switch")
 
 
 def run(*arguments):

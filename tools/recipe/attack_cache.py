@@ -237,6 +237,19 @@ def full_cache(trial: Trial) -> None:
     expect(not cache.keys(), "a lease was left for the next read to wait for")
 
 
+def failed_save(trial: Trial) -> None:
+    """Redis cannot save its snapshot, as on a full disk, and therefore rejects every write."""
+    _, (ann,) = site(trial, "ann")
+    cache, snapshot = trial.servers.redis.client, trial.servers.redis.directory / "dump.rdb"
+    snapshot.unlink(missing_ok=True)
+    snapshot.mkdir()
+    trial.cleanup.callback(cache.save)
+    trial.cleanup.callback(snapshot.rmdir)
+    cache.bgsave()
+    trial.eventually(lambda: cache.info()["rdb_last_bgsave_status"] == "err", "saving did not fail")
+    expect(ann.call("read", 1) == "old", "a read returned the wrong caption")
+
+
 def random_faults(trial: Trial, seed: int) -> None:
     """Web servers, Redis and PostgreSQL are killed and paused at random, during reads and writes."""
     db, workers = site(trial, "ann", "pat", "bob")
@@ -266,4 +279,4 @@ def random_faults(trial: Trial, seed: int) -> None:
 
 
 ATTACKS = (late_fill, slow_commit, stampede, dead_holder, failed_select, redis_down, late_duplicate, dead_writer,
-           old_snapshot, odd_captions, full_cache)
+           old_snapshot, odd_captions, full_cache, failed_save)

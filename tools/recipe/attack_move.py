@@ -8,7 +8,7 @@ from contextlib import suppress
 from typing import Any
 
 import psycopg
-from psycopg.errors import InsufficientPrivilege, UniqueViolation
+from psycopg.errors import DeadlockDetected, InsufficientPrivilege, QueryCanceled, UniqueViolation
 from servers import stopped
 from trial import CallFailed, Database, Trial, Violation, expect, within
 
@@ -137,6 +137,8 @@ def there_and_back(trial: Trial) -> None:
     site = Site(trial)
     for setting in ("bytea_output = escape", "intervalstyle = iso_8601", "datestyle = german", "timezone = -5"):
         site.old.sql(f"ALTER DATABASE {site.old.name} SET {setting}")  # equal rows then print differently
+    site.old.sql(r"""ALTER TABLE photos ADD exif json DEFAULT '"\u0000"', ADD "Width" int DEFAULT 1""")
+    site.new.sql('ALTER TABLE photos ADD "Width" int, ADD exif json')
     for source, target in ((site.old, site.new), (site.new, site.old)):
         site.start(target)
         site.write(target)
@@ -341,7 +343,7 @@ def lost_slot(trial: Trial) -> None:
 def unfit_tables(trial: Trial) -> None:
     """A table has a child, an outside foreign key, a sequence of others or no usable key. The move must not start."""
     site = Site(trial)
-    site.new.sql("CREATE TABLE other (id bigint, photo bigint, caption text)")
+    site.new.sql("CREATE TABLE other (id bigint PRIMARY KEY, photo bigint, caption text); GRANT ALL ON other TO web")
     for problem, change in {
         "a child table": "CREATE TABLE other () INHERITS (captions)",
         "a foreign key from outside": "DROP TABLE other; CREATE TABLE other (photo bigint REFERENCES photos)",
@@ -357,10 +359,62 @@ def unfit_tables(trial: Trial) -> None:
         expect(not site.tries("start", *site.forward), f"the move started despite {problem}")
     site.old.sql("ALTER TABLE captions DROP CONSTRAINT captions_pkey, ADD PRIMARY KEY (id)")
     [(tables,)] = site.new.sql("SELECT pg_get_viewdef('move.tables')")
-    site.new.sql("CREATE OR REPLACE VIEW move.tables AS SELECT 'captions'::regclass AS name")
+    site.new.sql(f"CREATE OR REPLACE VIEW move.tables AS {tables.rstrip(';')} UNION ALL SELECT 'other'")
     expect(not site.tries("start", *site.forward), "the move started despite different lists of tables")
     site.new.sql(f"CREATE OR REPLACE VIEW move.tables AS {tables}")
     site.start()
+
+
+def unusual_grants(trial: Trial) -> None:
+    """The application may read only some columns, or reads through a group. The move must not change its rights."""
+    site = Site(trial)
+    columns = "REVOKE SELECT ON photos FROM web; GRANT SELECT (id) ON photos TO web"
+    for db in (site.old, site.new):
+        db.sql(f"CREATE ROLE {trial.name} ROLE web")
+        for problem, change in {
+            "a grant on some columns": columns,
+            "a group's grant": f"GRANT SELECT ON photos TO {trial.name}",
+            "a grant to everybody": "GRANT SELECT (id) ON photos TO public",
+            "a grant option": "GRANT SELECT ON photos TO web WITH GRANT OPTION",
+        }.items():
+            db.sql(change)
+            expect(not site.tries("start", *site.forward), f"the move started despite {problem}")
+            db.sql(f"REVOKE SELECT ON photos FROM web, public, {trial.name}; GRANT SELECT ON photos TO web")
+    site.start()
+    site.old.sql(columns)
+    site.tries("switch", *site.forward)
+    readable = "SELECT WHERE has_column_privilege('web', 'photos', 'thumbnail', 'SELECT')"
+    expect(not site.old.sql(readable) + site.new.sql(readable), "a hidden column became readable")
+
+
+def crossed_locks(trial: Trial) -> None:
+    """A transaction writes the tables in the opposite order, and deadlocks with the pause and then with the gap."""
+    site = Site(trial)
+    site.start()
+    site.old.sql(GATE_DDL)
+    site.old.hold("mover")
+    writer = site.old.connect()
+    writer.execute("SET statement_timeout = '30s'")
+    take_captions = "BEGIN; LOCK captions IN ROW EXCLUSIVE MODE"
+    take_photos = """DO $$ BEGIN
+      WHILE NOT EXISTS (SELECT FROM pg_locks WHERE NOT granted) LOOP PERFORM pg_sleep(0.005); END LOOP;
+    END $$; LOCK photos IN ROW EXCLUSIVE MODE"""
+
+    def deadlock() -> None:
+        with suppress(DeadlockDetected, QueryCanceled):  # we were too late, or the mover never waited
+            writer.execute(take_photos)
+        writer.rollback()
+
+    writer.execute(take_captions)
+    switch = site.mover.begin("switch", *site.forward)
+    deadlock()
+    trial.eventually(lambda: switch.done() or site.old.passes(), "the gap did not begin")
+    if not switch.done():
+        writer.execute(take_captions)
+        site.old.release("mover")
+        deadlock()
+    trial.result(switch)
+    site.expect_one_server_with_everything(site.new)
 
 
 def random_faults(trial: Trial, seed: int) -> None:
@@ -394,4 +448,4 @@ def random_faults(trial: Trial, seed: int) -> None:
 
 ATTACKS = (failing_copy, damaged_copy, there_and_back, owned_tables, slow_comparison, steady_writes, leftovers,
            wrong_steps, open_transactions, busy_servers, lagging_copy, frozen_lock, frozen_mover, late_cancel,
-           lost_slot, unfit_tables)
+           lost_slot, unfit_tables, unusual_grants, crossed_locks)

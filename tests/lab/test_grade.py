@@ -56,7 +56,7 @@ class Grade(unittest.TestCase):
         cases = {
             "=1+1": ("passed", "", {"ballots.py": RIGHT, "__MACOSX/ballots.py": "x", "._ballots.py": "x"}),
             "a loop": ("failed", "endless loop|did not respond", {"ballots.py": forever}),
-            "archive": ("archive", "unpack work.ZIP", {"work.ZIP": "PK"}),
+            "archive": ("archive", "unpack work.ZIP into work/ beside it", {"work.ZIP": "PK"}),
             "copies": ("passed", "", {"Ballots (1).py": RIGHT.replace("\n", "\r\n"), "ballots (2).py": RIGHT,
                                       "ballots.py": STARTER}),
             "damaged": ("unreadable", "course-work.json is damaged", {"course-work.json": export({})[:-9]}),
@@ -117,9 +117,21 @@ class Grade(unittest.TestCase):
         rows = self.grade(NAME, "reconnect", "--seeds", "3")
         self.assertEqual([(row["student"], row["result"]) for row in rows], [
             ("doeann", "passed"), ("doeann", "passed"), ("leekim_1002", "passed"), ("leekim_1002", "missing"),
-            ("leekim_1003", "failed"), ("leekim_1003", "missing"), ("o_neil", "passed"), ("o_neil", "archive")])
+            ("leekim_1003", "failed"), ("leekim_1003", "missing"), ("o_neil", "passed"), ("o_neil", "missing")])
+        self.assertEqual(rows[6]["cause"], "")
         self.assertEqual(rows[0]["source"], "doeann_LATE_1001_7890001_ballots-1.py")
         self.assertRegex(self.output, r"doeann +reconnect +passed +warning: it breaks in-order\n")
+
+    def test_anonymous_renamed_and_unpacked_uploads_belong_to_their_students(self):
+        self.hand_in("", dict.fromkeys([
+            "anon_Xk3pQ_5000003_ballots.py", "anon_Xk3pQ_text.html", "LATE_anon_27342_5000004_ballots.py",
+            "bob_12_345_ballots-3f2b8c1e-9a4d-4e6f-b7c2-5d1a0e8f9c3b.py", "gray_1007_5000011_work-1/ballots.py",
+            "cs_101_20261_ann/notes", "cs_101_20262_bob/notes", "hw_2026_10_pat.zip",
+            "kim_8_50001_a.zip", "kim_8_50001_a/ballots.py", "kim_8_50002_b.zip",
+        ], RIGHT) | {"kim_8_50002_b/ballots.py": WRONG})
+        self.assertEqual({row["student"]: row["result"] for row in self.grade(NAME, "--seeds", "1")}, {
+            "anon_Xk3pQ": "passed", "anon_27342": "passed", "bob": "passed", "gray": "passed", "kim": "ambiguous",
+            "cs_101_20261_ann": "missing", "cs_101_20262_bob": "missing", "hw_2026_10_pat": "archive"})
 
     def test_a_deadline_is_no_verdict_and_a_second_run_keeps_the_first(self):
         self.hand_in("ann", {"ballots.py": "import time\ntime.sleep(600)\n"})

@@ -112,12 +112,13 @@ def rows_of(student: str, paths: list[Path], assigned: dict[str, list[Exercise]]
         yield from ((replace(row, result="unreadable", cause=str(error)), "") for row in blank.values())
         return
     place = out.resolve() / "reports" / student
-    archives = listed([path for path in submission.others if submissions.ARCHIVE.search(path.name)])
+    packed = [path for path, is_unpacked in submission.archives.items() if not is_unpacked]
     for name, versions, rivals in submissions.answers_of(submission, assigned, names):
         row = blank[name]
         is_untouched = all(one.is_starter for one in versions)
-        if archives and is_untouched:
-            yield replace(row, result="archive", cause=f"unpack {archives}, and grade again"), ""
+        if packed and is_untouched:
+            steps = listed([f"{path} into {submissions.ARCHIVE.sub('/', path.name)} beside it" for path in packed])
+            yield replace(row, result="archive", cause=f"unpack {steps}, and grade again"), ""
         elif not versions:
             yield absent(row, submission, assigned[name]), ""
         elif is_untouched and (others := submissions.unrecognized(submission, versions, assigned, names)):
@@ -134,6 +135,7 @@ def rows_of(student: str, paths: list[Path], assigned: dict[str, list[Exercise]]
                 row, report = replace(row, result="not-checked", cause=str(error)), ""
             replaced = listed(versions[0].replaced)
             replaced = replaced and f"replaced with the course's own version: {replaced}"
+            archives = listed(list(submission.archives) if is_untouched else packed)  # the folder may be older
             notes = ["the starter code is unchanged" * versions[0].is_starter, row.cause, replaced,
                      archives and f"not opened: {archives}"]
             report = f"note: {replaced}\n{report}" if replaced and report else report

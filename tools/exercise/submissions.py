@@ -19,7 +19,12 @@ CLUTTER = re.compile(r"\..*|__MACOSX|__pycache__|node_modules|venv|Thumbs\.db|de
 ARCHIVE = re.compile(r"\.(zip|7z|rar|t[gx]z|tar|(tar\.)?(gz|bz2|xz|zst))$", re.IGNORECASE)
 COPY = re.compile(r"( ?\(\d+\)|[ -]\d+|( -)? copy)+(?=\.\w+$)")  # how browsers and file managers name a second file
 # Canvas exports STUDENT[_LATE]_USER_UPLOAD_FILE, or a page for a typed text or a link. USER and UPLOAD are numbers.
-CANVAS = re.compile(r"(?P<student>.+?)(_late)?_(?P<user>\d+)_(\d{5,}_(?P<file>.+)|(text|link)\.html)", re.IGNORECASE)
+# With anonymous grading, [LATE_]anon_ID precedes UPLOAD. A short UPLOAD could be part of a date, as in
+# hw_2026_10_ann.zip, so it counts only before the name of a source file or an export.
+CANVAS = re.compile(r"""( (late_)?(?P<anonymous>anon_[a-z\d]{5}) | (?P<student>.+?)(_late)?_(?P<user>\d+) ) _
+                        ( (\d{5,} | \d+(?=_(\D.*\.(py|ts|m?js|[ch]pp|h) | course-work.*)$)) _(?P<file>.+)
+                        | (text|link)\.html )""", re.IGNORECASE | re.VERBOSE)
+REUPLOAD = re.compile(r"(?<=.)(-[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}|-\d+)+(?=\.)")
 SUFFIXES = {CPP: (".cpp", ".hpp", ".h"), "python": (".py",), "typescript": (".ts", ".js", ".mjs")}
 SOURCES = tuple(itertools.chain(*SUFFIXES.values()))
 SYSTEM_HEADERS = Path("/usr/include")
@@ -37,6 +42,7 @@ class Submission:
     files: dict[PurePath, bytes] = field(default_factory=dict)  # an export counts as a folder: EXPORT/EXERCISE/FILE
     exports: list[PurePath] = field(default_factory=list)
     others: list[PurePath] = field(default_factory=list)  # everything that is neither code nor an export
+    archives: dict[PurePath, bool] = field(default_factory=dict)  # whether each has been unpacked beside itself
 
 
 @dataclass(frozen=True)
@@ -89,15 +95,24 @@ def students_in(folder: Path) -> dict[str, list[Path]]:
     """By name. A file belongs to the student that it is named after, so ann.zip and ann/ are one student's."""
     paths = [path for path in sorted(folder.iterdir(), key=lambda one: one.name.casefold())
              if not CLUTTER.fullmatch(path.name) and not os.path.exists(path / RESULTS_MARK)]
-    uploads = {stem_of(path): match for path in paths if not path.is_dir() and (match := CANVAS.fullmatch(path.name))}
+    uploads = canvas_uploads(paths)
     namesakes = Counter(student for student, _ in {match.group("student", "user") for match in uploads.values()})
     students: dict[str, list[Path]] = {}
     for path in paths:
         name = stem_of(path)
         if match := uploads.get(name):
-            name = match["student"] + (f"_{match['user']}" if namesakes[match["student"]] > 1 else "")
+            suffix = f"_{match['user']}" if namesakes[match["student"]] > 1 else ""
+            name = match["anonymous"] or match["student"] + suffix
         students.setdefault(name, []).append(path)
     return students
+
+
+def canvas_uploads(paths: Sequence[Path]) -> dict[str, re.Match[str]]:
+    """By stem. A folder may be an unpacked upload, but cs_101_20261_ann/ and cs_101_20262_bob/ are two students."""
+    matches = {path: match for path in paths if (match := CANVAS.fullmatch(path.name))}
+    folders = Counter(match["user"] for path, match in matches.items() if path.is_dir())
+    return {stem_of(path): match for path, match in matches.items()
+            if not path.is_dir() or match["anonymous"] or folders[match["user"]] == 1}
 
 
 def stem_of(path: Path) -> str:
@@ -107,9 +122,9 @@ def stem_of(path: Path) -> str:
 
 
 def uploaded(path: PurePath) -> PurePath:
-    """Without what Canvas adds to a name: its prefix, and a number such as -1 if the name was uploaded before."""
+    """Without what Canvas adds to a name: its prefix, and -1, -2 or a UUID if the name was uploaded before."""
     match = CANVAS.fullmatch(path.name)
-    return path.parent / re.sub(r"(?<=.)(-\d+)+(?=\.)", "", match["file"]) if match and match["file"] else path
+    return path.parent / REUPLOAD.sub("", match["file"]) if match and match["file"] else path
 
 
 def walk(path: Path) -> Iterator[Path]:
@@ -126,8 +141,9 @@ def walk(path: Path) -> Iterator[Path]:
 def read(paths: Sequence[Path]) -> Submission:
     """Raises Unreadable or OSError."""
     submission, size = Submission(), 0
+    has_one_folder = sum(path.is_dir() for path in paths) == 1  # two unpacked archives may have the same file names
     for count, (top, file) in enumerate((path, one) for path in paths for one in walk(path)):
-        name = file.relative_to(top if top.is_dir() else top.parent)
+        name = file.relative_to(top if top.is_dir() and has_one_folder else top.parent)
         suffix, is_link = Path(proper_name(name)).suffix, file != top and file.is_symlink()
         is_wanted = suffix in (*SOURCES, ".json") and not is_link and file.is_file()
         size += file.stat().st_size if is_wanted else 0
@@ -140,6 +156,8 @@ def read(paths: Sequence[Path]) -> Submission:
             submission.files |= {name / key: text for key, text in answers.items()}
         else:
             submission.others.append(PurePath(f"{name} (a link, not followed)") if is_link else name)
+            if ARCHIVE.search(file.name) and not is_link:
+                submission.archives[name] = any((file.parent / stem_of(file)).glob("*"))
     return submission
 
 

@@ -14,6 +14,7 @@ x-node: &node
   entrypoint: >-
     with-core node --listen 0.0.0.0 --peer-listen 0.0.0.0 --data-dir /data/${LAB_LANGUAGE:-}
     --peers 1=store-1:4211,2=store-2:4212,3=store-3:4213
+    --dashboard-ports ${STORE_PORT_1:-4201},${STORE_PORT_2:-4202},${STORE_PORT_3:-4203}
 
 x-other: &other
   <<: *node

@@ -36,13 +36,13 @@ services:
 
   chat-1:
     <<: *server
-    command: --id 2 --port 4301
+    command: --id 2 --port 4301 --dashboard-ports ${CHAT_PORT_1:-4301},${CHAT_PORT_2:-4302}
     ports:
       - "127.0.0.1:${CHAT_PORT_1:-4301}:4301"
 
   chat-2:
     <<: *server
-    command: --id 3 --port 4302
+    command: --id 3 --port 4302 --dashboard-ports ${CHAT_PORT_1:-4301},${CHAT_PORT_2:-4302}
     ports:
       - "127.0.0.1:${CHAT_PORT_2:-4302}:4302"
 

@@ -14,6 +14,7 @@ x-node: &node
   entrypoint: >-
     with-core node --listen 0.0.0.0 --peer-listen 0.0.0.0 --data-dir /data/${LAB_LANGUAGE:-}
     --peers 1=node-1:4411,2=node-2:4412,3=node-3:4413,4=node-4:4414,5=node-5:4415
+    --dashboard-ports ${CONSENSUS_PORT_1:-4401},${CONSENSUS_PORT_2:-4402},${CONSENSUS_PORT_3:-4403},${CONSENSUS_PORT_4:-4404},${CONSENSUS_PORT_5:-4405}
 
 x-follower: &follower
   <<: *node

@@ -77,8 +77,7 @@ TEST(ApiRequest, AChoiceIsOneOfItsNames) {
 
 TEST(ApiRequest, APathThatTakesNoParametersSaysSo) {
   EXPECT_TRUE(no_query_in(with_query("")).has_value());
-  EXPECT_EQ(no_query_in(with_query("size=small")).error(),
-            "in the query string this path takes nothing");
+  EXPECT_EQ(no_query_in(with_query("size=small")).error(), "this path accepts no query parameters");
 }
 
 TEST(ApiRequest, AHeaderComesOnceAndInEitherCase) {

@@ -15,7 +15,7 @@
       summary: This document
       responses:
         "200":
-          description: As OpenAPI 3.1.
+          description: An OpenAPI 3.1 document.
           content: {application/yaml: {schema: {type: object, required: [openapi, paths]}}}
         "400": {$ref: "#/components/responses/BadRequest"}
         "405": {$ref: "#/components/responses/OtherMethod"}
@@ -37,18 +37,18 @@
         in: path
         required: true
         schema:
-          enum: [bar.js, cluster.css, cluster.js, dashboard.js, events.js, frame.css, layout.js, links.js, node.js,
-            part.js, parts.css, photo.js, picture.js, ports.json, replicas.js, table.js]
+          enum: [bar.js, cluster.css, cluster.js, dashboard.js, events.js, frame.css, layout.js, links.js, links.json,
+            node.js, part.js, parts.css, photo.js, picture.js, ports.json, replicas.js, table.js]
     get:
       operationId: page_part
       summary: Files shared by the pages of all systems
       responses:
         "200":
-          description: A script or a stylesheet.
+          description: A script or a stylesheet, the ports of --dashboard-ports, or the servers that ./lab up is running.
           content:
             text/javascript: {schema: {type: string}}
             text/css: {schema: {type: string}}
-            application/json: {schema: {type: array, items: {type: integer}}}
+            application/json: {schema: {type: array, items: {type: [integer, object]}}}
         "400": {$ref: "#/components/responses/BadRequest"}
         "404":
           description: There is no such file.

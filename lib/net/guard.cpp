@@ -97,7 +97,7 @@ std::optional<HttpResponse> RequestGuard::check(const HttpRequest& request) {
 }
 
 HttpResponse method_not_allowed(std::string_view allowed) {
-  HttpResponse response = problem(405, "This path takes " + std::string(allowed) + ".");
+  HttpResponse response = problem(405, "This path supports only " + std::string(allowed) + ".");
   response.headers.push_back({"Allow", std::string(allowed)});
   return response;
 }

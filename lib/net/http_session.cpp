@@ -156,11 +156,12 @@ void HttpSession::accept_request() {
 
 void HttpSession::refuse(boost::beast::error_code error) {
   if (error == http::error::header_limit || error == http::error::buffer_overflow) {
-    return refuse(431, "The request line and headers may have " +
+    return refuse(431, "The request line and headers must not exceed " +
                            std::to_string(limits_.max_header_bytes) + " bytes together.");
   }
   if (error == http::error::body_limit) {
-    return refuse(413, "The body may have " + std::to_string(limits_.max_body_bytes) + " bytes.");
+    return refuse(413,
+                  "The body must not exceed " + std::to_string(limits_.max_body_bytes) + " bytes.");
   }
   if (error == http::error::bad_version) return refuse(505, "Use HTTP/1.1.");
   refuse(400, "The request is not well-formed HTTP: " + error.message() + ".");

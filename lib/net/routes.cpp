@@ -69,7 +69,7 @@ std::expected<RouteTable::Found, HttpResponse> RouteTable::find(const HttpReques
     if (route.method == "GET") methods += ", HEAD";
   }
   if (methods.empty()) return std::unexpected(problem(404, "There is nothing at this path."));
-  HttpResponse refused = problem(405, "This path takes " + methods + ".");
+  HttpResponse refused = problem(405, "This path supports only " + methods + ".");
   refused.headers.push_back({"Allow", methods});
   return std::unexpected(std::move(refused));
 }

@@ -36,8 +36,9 @@ std::expected<QueryParameters, std::string> query_in(std::string_view query,
       for (const std::string_view of_known : known) {
         taken += (taken.empty() ? "" : ", ") + std::string(of_known);
       }
-      return std::unexpected("in the query string this path takes " +
-                             (taken.empty() ? "nothing" : "only " + taken));
+      return std::unexpected(
+          "this path accepts " +
+          (taken.empty() ? "no query parameters" : "only these query parameters: " + taken));
     }
     std::string encoded(one.substr(std::min(equals + 1, one.size())));
     std::ranges::replace(encoded, '+', ' ');

@@ -46,11 +46,12 @@ TEST(Text, DecodesQueryValues) {
 TEST(Text, RefusesWhatThePathDoesNotTake) {
   constexpr std::array known = {"after"sv, "max"sv};
   EXPECT_EQ(query_in("least=5", known).error(),
-            "in the query string this path takes only after, max");
+            "this path accepts only these query parameters: after, max");
   EXPECT_EQ(query_in("Max=5", known).error(),
-            "in the query string this path takes only after, max");
-  EXPECT_EQ(query_in("&", known).error(), "in the query string this path takes only after, max");
-  EXPECT_EQ(query_in("x", {}).error(), "in the query string this path takes nothing");
+            "this path accepts only these query parameters: after, max");
+  EXPECT_EQ(query_in("&", known).error(),
+            "this path accepts only these query parameters: after, max");
+  EXPECT_EQ(query_in("x", {}).error(), "this path accepts no query parameters");
   EXPECT_EQ(query_in("max=1&max=1", known).error(), "max appears twice in the query string");
   EXPECT_FALSE(query_in("max=1&", known));
   EXPECT_FALSE(query_in("max=1&&after=1", known));

@@ -1,4 +1,4 @@
-lab_library(page SOURCES files.cpp ports.cpp USES core net)
+lab_library(page SOURCES files.cpp ports.cpp recent_events.cpp USES core net)
 lab_embed(page cluster.css parts.hpp page::cluster_css)
 lab_embed(page frame.css parts.hpp page::frame_css)
 lab_embed(page parts.css parts.hpp page::parts_css)

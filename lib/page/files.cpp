@@ -1,6 +1,8 @@
 #include "page/files.hpp"
 
 #include <algorithm>
+#include <cstdlib>
+#include <fstream>
 #include <string>
 
 #include "page/parts.hpp"
@@ -37,6 +39,14 @@ constexpr Part parts[] = {
     {"photo.js", photo_js},
 };
 
+/// The servers that ./lab up is running now, or an empty list if it did not start this server.
+std::string links_json() {
+  const char* path = std::getenv("LAB_LINKS");
+  std::string line;
+  if (path != nullptr) std::getline(std::ifstream(path), line);
+  return line.empty() ? "[]" : line;
+}
+
 }  // namespace
 
 net::HttpResponse file(std::string_view name, std::string_view text) {
@@ -51,6 +61,7 @@ net::HttpResponse file(std::string_view name, std::string_view text) {
 
 net::HttpResponse part(std::string_view name) {
   if (name == "ports.json") return file(name, ports_json());
+  if (name == "links.json") return file(name, links_json());
   const auto found = std::ranges::find(parts, name, &Part::name);
   if (found == std::end(parts)) return net::problem(404, "There is no such dashboard file.");
   return file(name, found->text());

@@ -67,7 +67,26 @@ std::optional<ProcessRecord> parse_process(const std::vector<std::string>& field
                        .node = static_cast<std::uint32_t>(*node)};
 }
 
+// Names and addresses contain nothing that JSON would have to escape.
+void write_links(const fs::path& run, const RunRecord& record) {
+  const fs::path next = run / "links.new";
+  std::ofstream out(next);
+  std::string_view separator;
+  out << '[';
+  for (const ProcessRecord& process : record.processes) {
+    if (process.state != State::running || process.address.empty()) continue;
+    out << std::exchange(separator, ",") << R"({"system":")" << process.system << R"(","name":")"
+        << process.name << R"(","url":")" << process.address << R"("})";
+  }
+  out << ']';
+  out.close();
+  std::error_code error;
+  if (out) fs::rename(next, links_file(run), error);
+}
+
 }  // namespace
+
+fs::path links_file(const fs::path& run) { return run / "links.json"; }
 
 std::string_view name_of(State state) {
   return std::ranges::find(state_names, state, &std::pair<State, std::string_view>::first)->second;
@@ -92,6 +111,7 @@ StateNow state_now(const ProcessRecord& process) {
 }
 
 void write_record(const fs::path& run, const RunRecord& record) {
+  write_links(run, record);
   const fs::path next = run / "state.new";
   {
     std::ofstream out(next);
@@ -147,6 +167,7 @@ std::optional<RunRecord> read_record(const fs::path& run) {
 void remove_record(const fs::path& run) {
   std::error_code error;
   fs::remove(run / "state", error);
+  fs::remove(links_file(run), error);
 }
 
 namespace {

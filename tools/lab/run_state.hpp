@@ -59,6 +59,9 @@ StateNow state_now(const ProcessRecord& process);
 // Replaces the record as a whole: a reader sees the old one or the new one.
 void write_record(const std::filesystem::path& run, const RunRecord& record);
 
+// Where write_record() also lists the running servers, so that their pages can link to each other.
+std::filesystem::path links_file(const std::filesystem::path& run);
+
 // Nothing when there is none or it makes no sense.
 std::optional<RunRecord> read_record(const std::filesystem::path& run);
 

@@ -8,6 +8,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cstdlib>
 #include <functional>
 #include <thread>
 #include <tuple>
@@ -106,6 +107,7 @@ std::expected<void, Problem> begin_afresh(const Paths& paths, const Systems& sys
 
 [[noreturn]] void supervise(const Paths& paths, ControlServer control, Fd owner) {
   setsid();
+  setenv("LAB_LINKS", links_file(paths.run).c_str(), 1);
   const int nothing = open("/dev/null", O_RDWR | O_CLOEXEC);
   const int log =
       open((paths.log / "lab.log").c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0644);

@@ -60,13 +60,13 @@ std::string range(std::string_view name, std::uint32_t least, std::uint32_t most
 /// Of all commands: a Refused does not say whose answer it is.
 std::string all_ranges() {
   const Config limits;
-  return range("tasks at once", 1, limits.max_batch) + ", " +
+  return range("tasks per request", 1, limits.max_batch) + ", " +
          range("visibility_ms", 1, limits.max_visibility_ms) + ", " +
          range("wait_ms", 0, limits.max_wait_ms) + ", " +
          range("delay_ms", 0, limits.max_delay_ms) + ", " +
          range("max_attempts", 1, limits.max_attempts) + ", " +
          range("idempotency_key", 1, limits.max_key_bytes) +
-         " visible ASCII characters, max_length 1 to what the broker was started with";
+         " visible ASCII characters, max_length 1 to the broker's --max-queue-length";
 }
 
 std::string words_of(Refusal reason) {
@@ -92,7 +92,7 @@ std::string words_of(Refusal reason) {
     case Refusal::too_many_leases:
       return "this worker or the broker has reached its limit of leases; ack some first";
     case Refusal::too_many_waiting:
-      return "too many workers wait for tasks; try again later";
+      return "too many workers are waiting for tasks; try again later";
     case Refusal::too_many_keys:
       return "the limit of idempotency keys is reached; nothing was changed; retry when old keys "
              "have expired, or start the broker with a higher --max-keys or a shorter "
@@ -130,7 +130,8 @@ std::optional<net::HttpResponse> check_name(const std::string& name) {
 
 std::expected<TaskId, net::HttpResponse> task_in(const std::string& text) {
   const auto number = net::parse_number(text);
-  if (!number) return std::unexpected(refused(Refusal::no_such_task, "a task's id is a number"));
+  if (!number)
+    return std::unexpected(refused(Refusal::no_such_task, "a task's id must be a number"));
   return TaskId{*number};
 }
 

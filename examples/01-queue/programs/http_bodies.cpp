@@ -44,7 +44,8 @@ template <class T>
 Read read_unless(const T& nothing, const JsonMember& member, T& value) {
   const Read done = read(member, value);
   if (!done || value != nothing) return done;
-  return wrong(member.name, std::string(member.value) + " is no choice; leave this member out");
+  return wrong(member.name,
+               std::string(member.value) + " is not allowed; omit this field to use the default");
 }
 
 Read read_member(const JsonMember& member, NewTask& task) {
@@ -71,7 +72,7 @@ Read read_member(const JsonMember& member, Settings& settings) {
 template <class Body>
 std::expected<Body, std::string> object_in(std::string_view value) {
   const auto members = json_members(value);
-  if (!members) return std::unexpected("an object is needed");
+  if (!members) return std::unexpected("expected an object");
   Body body;
   std::vector<std::string_view> seen;  // all are known, so they are few
   for (const JsonMember& member : *members) {
@@ -87,13 +88,13 @@ std::expected<Body, std::string> object_in(std::string_view value) {
 
 std::expected<NewTask, std::string> task_in(std::string_view value) {
   auto task = object_in<NewTask>(value);
-  if (task && task->payload.empty()) return wrong("payload", "this member is missing");
+  if (task && task->payload.empty()) return wrong("payload", "this field is missing");
   return task;
 }
 
 std::expected<std::vector<NewTask>, std::string> batch_in(std::string_view array) {
   const auto elements = json_elements(array);
-  if (!elements) return wrong("tasks", "an array is needed");
+  if (!elements) return wrong("tasks", "expected an array");
   std::vector<NewTask> tasks;
   for (const std::string_view element : *elements) {
     auto task = task_in(element);

@@ -56,7 +56,7 @@ paths:
         required: true
         content: {application/json: {schema: {$ref: "#/components/schemas/NewSettings"}}}
       responses:
-        "204": {description: They hold from now on.}
+        "204": {description: The new settings are in effect.}
         "400": {$ref: "#/components/responses/BadRequest"}
         "405": {$ref: "#/components/responses/OtherMethod"}
         "413": {$ref: "#/components/responses/TooLarge"}
@@ -233,7 +233,7 @@ paths:
       summary: Ack a task
       requestBody: {$ref: "#/components/requestBodies/Lease"}
       responses:
-        "204": {description: It is completed.}
+        "204": {description: The task is completed.}
         "400": {$ref: "#/components/responses/BadRequest"}
         "404": {$ref: "#/components/responses/NotFound"}
         "405": {$ref: "#/components/responses/OtherMethod"}
@@ -279,7 +279,7 @@ paths:
                 lease: {$ref: "#/components/schemas/LeaseToken"}
                 visibility_ms: {$ref: "#/components/schemas/VisibilityMs"}
       responses:
-        "204": {description: It ends then.}
+        "204": {description: The lease was extended.}
         "400": {$ref: "#/components/responses/BadRequest"}
         "404": {$ref: "#/components/responses/NotFound"}
         "405": {$ref: "#/components/responses/OtherMethod"}
@@ -327,7 +327,7 @@ paths:
         required: false
         content: {application/json: {schema: {type: object, additionalProperties: false}}}
       responses:
-        "204": {description: It is pending.}
+        "204": {description: The task is pending again.}
         "400": {$ref: "#/components/responses/BadRequest"}
         "404": {$ref: "#/components/responses/NotFound"}
         "405": {$ref: "#/components/responses/OtherMethod"}
@@ -340,7 +340,7 @@ paths:
       operationId: drop_dead
       summary: Delete a dead letter
       responses:
-        "204": {description: It is gone.}
+        "204": {description: The dead letter was deleted.}
         "400": {$ref: "#/components/responses/BadRequest"}
         "404": {$ref: "#/components/responses/NotFound"}
         "405": {$ref: "#/components/responses/OtherMethod"}

@@ -181,7 +181,8 @@ int main(int argc, char** argv) {
   net::add_client_flags(program, options);
   program.add("--queue", config.queue, "The queue", queue::name_rule);
   program.add("--name", config.name, "This worker's name", queue::name_rule);
-  program.add("--concurrency", config.concurrency, {1, 100}, "Tasks at a time");
+  program.add("--concurrency", config.concurrency, {1, 100},
+              "Maximum number of tasks to process at once");
   program.add("--visibility-ms", config.visibility_ms, {1, 3'600'000},
               "Lease duration; when a lease expires, another worker can get the task");
   program.turn("--no-extend", config.extend, false,

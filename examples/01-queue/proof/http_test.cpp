@@ -101,11 +101,11 @@ TEST(QueueHttp, RefusesTasksThatItCannotRead) {
       "POST", "/queues/mail/tasks", R"(the body must be {\"payload\": any, \"delay_ms\"?: integer)",
       {{"", "not JSON at byte 0"},
        {"{", "not JSON"},
-       {"1", "an object is needed"},
-       {"[]", "an object is needed"},
+       {"1", "expected an object"},
+       {"[]", "expected an object"},
        {"\xff", "not UTF-8"},
-       {"{}", R"(\"payload\": this member is missing)"},
-       {"{\"delay_ms\":1}", R"(\"payload\": this member is missing)"},
+       {"{}", R"(\"payload\": this field is missing)"},
+       {"{\"delay_ms\":1}", R"(\"payload\": this field is missing)"},
        {"{\"payload\":}", "not JSON"},
        {"{\"payload\":1}x", "not JSON at byte 13"},
        {"{\"payload\":1,\"more\":2}", R"(unknown member \"more\")"},
@@ -117,14 +117,14 @@ TEST(QueueHttp, RefusesTasksThatItCannotRead) {
        {"{\"payload\":1,\"delay_ms\":-1}", R"(\"delay_ms\": -1 is not from 0 to 4294967295)"},
        {"{\"payload\":1,\"delay_ms\":4294967296}", "4294967296 is not from 0"},
        {"{\"payload\":1,\"max_attempts\":true}", R"(\"max_attempts\": true or false where)"},
-       {"{\"payload\":1,\"max_attempts\":0}", R"(\"max_attempts\": 0 is no choice)"},
+       {"{\"payload\":1,\"max_attempts\":0}", R"(\"max_attempts\": 0 is not allowed)"},
        {"{\"payload\":1,\"idempotency_key\":7}",
         R"(\"idempotency_key\": an integer where a string)"},
-       {"{\"payload\":1,\"idempotency_key\":\"\"}", R"(\"idempotency_key\": \"\" is no choice)"},
+       {"{\"payload\":1,\"idempotency_key\":\"\"}", R"(\"idempotency_key\": \"\" is not allowed)"},
        {"{\"payload\":1,\"idempotency_key\":\"\\ud800\"}", R"(\"idempotency_key\": JSON: )"},
-       {"{\"tasks\":1}", R"(\"tasks\": an array is needed)"},
-       {"{\"tasks\":[1]}", "tasks[0]: an object is needed"},
-       {"{\"tasks\":[{\"payload\":1},{}]}", R"(tasks[1]: \"payload\": this member is missing)"},
+       {"{\"tasks\":1}", R"(\"tasks\": expected an array)"},
+       {"{\"tasks\":[1]}", "tasks[0]: expected an object"},
+       {"{\"tasks\":[{\"payload\":1},{}]}", R"(tasks[1]: \"payload\": this field is missing)"},
        {"{\"tasks\":[{\"payload\":1}],\"delay_ms\":1}", R"(unknown member \"tasks\")"},
        {"{\"tasks\":[{\"tasks\":[]}]}", R"(tasks[0]: unknown member \"tasks\")"}});
 }
@@ -259,16 +259,16 @@ TEST(QueueHttp, RefusesSettingsThatItCannotRead) {
   expect_all_refused(
       "PUT", "/queues/mail", R"(\"dead_letters_to\"?: name or null})",
       {{"", "not JSON"},
-       {"[]", "an object is needed"},
+       {"[]", "expected an object"},
        {"{\"max_length\":\"1\"}", R"(\"max_length\": a string where an integer)"},
        {"{\"max_length\":-1}", R"(\"max_length\": -1 is not from 0)"},
        {"{\"max_length\":4294967296}", R"(\"max_length\": 4294967296 is not from 0)"},
-       {"{\"max_length\":0}", R"(\"max_length\": 0 is no choice)"},
+       {"{\"max_length\":0}", R"(\"max_length\": 0 is not allowed)"},
        {"{\"max_length\":null}", R"(\"max_length\": null where an integer)"},
        {"{\"max_attempts\":[]}", R"(\"max_attempts\": an array where an integer)"},
-       {"{\"max_attempts\":0}", R"(\"max_attempts\": 0 is no choice)"},
+       {"{\"max_attempts\":0}", R"(\"max_attempts\": 0 is not allowed)"},
        {"{\"dead_letters_to\":1}", R"(\"dead_letters_to\": an integer where a string)"},
-       {"{\"dead_letters_to\":\"\"}", R"(\"dead_letters_to\": \"\" is no choice)"},
+       {"{\"dead_letters_to\":\"\"}", R"(\"dead_letters_to\": \"\" is not allowed)"},
        {"{\"max_length\":1,\"max_length\":1}", R"(\"max_length\" appears twice)"},
        {"{\"color\":1}", R"(unknown member \"color\")"}});
   expect_refused(ask("PUT", "/queues/mail", "{\"dead_letters_to\":\"a b\"}"), bad_name);
@@ -297,11 +297,12 @@ TEST(QueueHttp, RefusesAQueryThatItCannotRead) {
   refused("after=1&max=1&after=2", "after appears twice");
   for (const std::string query :
        {"more=1", "Max=1", "max=1&", "&max=1", "=1", "&", "max=1&&after=2"}) {
-    refused(query, "this path takes only after, max");
+    refused(query, "this path accepts only these query parameters: after, max");
   }
-  expect_refused(ask("GET", "/queues/mail?max=1"), bad_request, "this path takes nothing");
+  expect_refused(ask("GET", "/queues/mail?max=1"), bad_request,
+                 "this path accepts no query parameters");
   expect_refused(ask("POST", "/queues/mail/tasks?delay_ms=5", "{\"payload\":1}"), bad_request,
-                 "this path takes nothing");
+                 "this path accepts no query parameters");
 }
 
 TEST(QueueHttp, TakesWhatThePathSaysAlone) {

@@ -13,13 +13,14 @@ namespace store {
 
 namespace {
 
-/// Only two routes depend on the core's state. The shipped Api handles the rest.
+/// Only three routes depend on the core's state. The shipped Api handles the rest.
 class AnyApi {
  public:
   Asking command(const ObservedStore& core, const net::HttpRequest& request) const {
     if (request.method == "GET") {
       if (request.path == "/cluster") return look_at_cluster(core, {}, request);
       if (request.path == "/copies") return look_at_copies(core, {}, request);
+      if (request.path == "/events") return look_at_events(core, {}, request);
     }
     return api_.command(unused_, request);
   }

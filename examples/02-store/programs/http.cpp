@@ -145,7 +145,7 @@ net::HttpResponse refused(Refusal why, const Version& at_least, Epoch epoch) {
                 "The value exceeds 1 MiB, or the store would exceed 256 MiB. Nothing was changed. "
                 "Send a smaller value or delete some keys.");
     case Refusal::invalid:
-      return no(400, "The key is empty or too long.");
+      return no(400, "The key is empty or too long. Nothing was changed.");
   }
   return no(500, "");
 }
@@ -174,6 +174,7 @@ Api::Api() {
   routes_.add("DELETE", "/kv/{key}", ask_delete);
   routes_.add("GET", "/cluster", look_at_cluster<ToldStore>);
   routes_.add("GET", "/copies", look_at_copies<ToldStore>);
+  routes_.add("GET", "/events", look_at_events<ToldStore>);
   routes_.add("GET", "/openapi.yaml", describe_http);
   for (const char* file : {"/", "/page.css", "/page.js", "/view.js"}) {
     routes_.add("GET", file, show_page);

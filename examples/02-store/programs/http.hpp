@@ -6,6 +6,7 @@
 //   GET    /kv/{key}?level=L&at-least=V                200 bytes, ETag: "version"; or 404
 //   GET    /cluster                                    200 what this node knows of the others
 //   GET    /copies?after=KEY                           200 the keys behind that one, with versions
+//   GET    /events                                     200 this node's latest events
 //   GET    /openapi.yaml                               200 all of this, exactly
 //   GET    /                                           200 the live page, with its files
 //

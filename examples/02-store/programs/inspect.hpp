@@ -1,4 +1,4 @@
-// GET /cluster and GET /copies, which the dashboard shows. `Core` is the shipped ToldStore, or an
+// GET /cluster, /copies and /events, which the dashboard shows. `Core` is the shipped ToldStore, or an
 // ObservedStore around any other core.
 #pragma once
 
@@ -56,6 +56,14 @@ Asking look_at_cluster(const Core& core, const net::PathParameters&,
                        const net::HttpRequest& request) {
   if (const auto none = api::no_query_in(request); !none) return bad_request(none.error());
   return std::unexpected(net::json_response(200, cluster_json(core) + "\n"));
+}
+
+template <class Core>
+Asking look_at_events(const Core& core, const net::PathParameters&,
+                      const net::HttpRequest& request) {
+  if (const auto none = api::no_query_in(request); !none) return bad_request(none.error());
+  const std::string body = net::ObjectText().json("events", core.events().json()).take();
+  return std::unexpected(net::json_response(200, body + "\n"));
 }
 
 /// What this node knows of the others' versions of the key.

@@ -13,6 +13,7 @@ ObservedStore::ObservedStore(const Config& config, std::uint64_t seed)
 
 void ObservedStore::step(const core::Now& now, const Input& input, Ready& ready) noexcept {
   now_ = now.mono;
+  wall_ = now.wall;
   if (const auto line = catch_up_.see(now_, input)) net::log_info(*line);
   const std::size_t first_message = ready.messages.size();
   const std::size_t first_write = ready.writes.size();
@@ -83,14 +84,31 @@ void ObservedStore::on_send(const Message& message) {
     keys_[replicate->number] = replicate->entry.key;
     if (keys_.size() > config_.max_waiting) keys_.erase(keys_.begin());
   }
+  if (const auto* stand = std::get_if<Stand>(&message); stand && stand->epoch > election_) {
+    election_ = stand->epoch;
+    note_reachability();
+    events_.add(wall_, "epoch " + std::to_string(election_) + "  starts an election");
+  }
   const auto* heartbeat = std::get_if<Heartbeat>(&message);
   if (heartbeat == nullptr) return;
+  note_reachability();
   if (heartbeat->leader != leader() && heartbeat->leader != core::NodeId{}) {
     const std::string follows = "follows node " + std::to_string(heartbeat->leader.value);
-    net::log_info("epoch " + std::to_string(heartbeat->epoch) + "  " +
-                  (heartbeat->leader == config_.self ? "leads" : follows));
+    const std::string line = "epoch " + std::to_string(heartbeat->epoch) + "  " +
+                             (heartbeat->leader == config_.self ? "leads" : follows);
+    net::log_info(line);
+    events_.add(wall_, line);
   }
   heartbeat_ = *heartbeat;
+}
+
+void ObservedStore::note_reachability() {
+  for (auto& [node, peer] : peers_) {
+    if (peer.was_reachable == hears(node)) continue;
+    peer.was_reachable = hears(node);
+    events_.add(wall_, "node " + std::to_string(node.value) +
+                           (peer.was_reachable ? " is reachable" : " is unreachable"));
+  }
 }
 
 bool ObservedStore::hears(core::NodeId node) const {

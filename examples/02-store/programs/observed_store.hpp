@@ -9,6 +9,7 @@
 #include <string>
 
 #include "catch_up.hpp"
+#include "page/recent_events.hpp"
 #include "readiness.hpp"
 #include "store.hpp"
 #include "system.hpp"
@@ -34,11 +35,13 @@ class ObservedStore : public AnyStore {
   const std::map<std::string, Entry>& copies() const { return copies_; }
   std::uint64_t fingerprint() const { return fingerprint_; }
   std::optional<Version> version_at(core::NodeId node, const std::string& key) const;
+  const page::RecentEvents& events() const { return events_; }
   NotReady not_ready() const { return why_not_ready(heartbeat_, true); }
 
  private:
   struct Peer {
     core::Instant heard_at;
+    bool was_reachable = false;               // at the last heartbeat or election
     std::uint64_t fingerprint = 0;            // 0: its heartbeats carry none
     std::map<std::string, Version> versions;  // the highest that its messages have shown
   };
@@ -46,11 +49,15 @@ class ObservedStore : public AnyStore {
   void on_start(const core::Recovered<Protocol>& recovered, const Ready& ready);
   void on_receive(core::NodeId from, const Message& message);
   void on_send(const Message& message);
+  void note_reachability();
   void on_durable(const Record& record);
   bool has_same_fingerprint(const Peer& peer) const;
 
   Config config_;
   core::Instant now_;
+  core::UnixTime wall_;
+  page::RecentEvents events_;
+  Epoch election_ = 0;   // the last that this node started
   Heartbeat heartbeat_;  // the last that this node sent
   CatchUpProgress catch_up_;
   std::deque<core::Write<Protocol>> writing_;

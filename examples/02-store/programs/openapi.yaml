@@ -1,25 +1,25 @@
-# A node's HTTP, for people and for tools. Each node serves this file at /openapi.yaml; a test sends it
-# requests drawn from it, and compares every answer with what stands here.
+# A node's HTTP API. Each node serves this file at /openapi.yaml. A test generates requests from it,
+# and checks every response against it.
 openapi: 3.1.0
 info:
-  title: A key-value store with a copy on each node
+  title: A replicated key-value store
   version: "1"
-  summary: Each request says how many nodes take part, and so how new and how safe its answer is.
+  summary: Each request chooses a consistency level, which is the number of replicas that take part.
   description: |
-    Any node may be asked. It sees to reads itself and sends writes on to the leader. Store-Leader in
-    an answer names the leader, if the node that answers hears one.
+    Any node accepts a request. The node coordinates reads itself, and forwards writes to the leader.
+    The Store-Leader response header names the leader, if the node can reach a leader.
 
-    Every error is a problem document (RFC 9457). Its member outcome says "not_done" when nothing was
-    changed and nothing will be, and "unknown" when nobody can tell. Errors of the host have no such
-    member: 403 or 421 (a foreign Origin or Host), 404 (no such path), 405, 408 (the request did not
-    arrive whole), 413 (a body above 1 MiB), 417, 431, 501, 505, and 503 (too many connections).
-    After those below 500 nothing was done; take the others for unknown. A node that is stopping
-    may answer any request with 503, and with either outcome.
+    Every error is a problem document (RFC 9457). Its outcome field is "not_done" if nothing was or
+    will be changed, and "unknown" if the request may take effect. Errors from the HTTP layer have no
+    outcome: 403 or 421 (a foreign Origin or Host), 404 (no such path), 405, 408 (an incomplete
+    request), 413 (a body above 1 MiB), 417, 431, 501, 505, and 503 (too many connections).
+    Those below 500 changed nothing; treat the others as unknown. A node that is stopping may answer
+    any request with 503, and with either outcome.
 
     There are no conditional or partial writes. A PUT or DELETE with If-Match, If-None-Match,
     If-Unmodified-Since, If, Content-Range, Range or Idempotency-Key is rejected with 400.
 
-    HEAD is taken wherever GET is.
+    HEAD works wherever GET does.
 servers: [{url: /}]
 
 paths:
@@ -29,23 +29,23 @@ paths:
       - name: level
         in: query
         description: |
-          How many nodes take part. A write is answered when the leader's disk has it (one), those of a
-          majority (quorum), or those of all nodes (all). A read gives what this node has, which may
-          be old (one), or the newest that a majority or all nodes have. While a node is missing, a write
-          at level all ends as unknown, and a read is refused.
+          The consistency level. A write is acknowledged when it is durable on the leader (one), on a
+          majority (quorum), or on all nodes (all). A read returns this node's replica, which may be
+          stale (one), or the newest value among a majority or all of the replicas. While a node is
+          unreachable, a write at level all has the outcome unknown, and a read at level all is rejected.
         schema: {enum: [one, quorum, all], default: quorum}
       - name: at-least
         in: query
         description: |
-          A version of this key that you have seen. A read waits until this node has it or a newer one. A
-          write is refused by a leader that was deposed before that version was written.
+          A version of this key that you have seen. A read waits for this version or a newer version.
+          A leader that was replaced before this version was written rejects a write.
         schema: {$ref: "#/components/schemas/Version"}
     get:
       operationId: get
-      summary: The value of a key
+      summary: Read a key
       responses:
         "200":
-          description: Its bytes.
+          description: The value.
           headers:
             ETag: {$ref: "#/components/headers/Version"}
             Store-Leader: {$ref: "#/components/headers/Leader"}
@@ -62,10 +62,10 @@ paths:
         "507": {$ref: "#/components/responses/NoRoom"}
     put:
       operationId: put
-      summary: Give a key a value
+      summary: Write a key
       requestBody:
         required: false
-        description: Any bytes, up to 1 MiB. They are kept as they are.
+        description: Any bytes, up to 1 MiB, stored unchanged.
         content: {application/octet-stream: {schema: {}}}
       responses:
         "204": {$ref: "#/components/responses/Written"}
@@ -78,7 +78,7 @@ paths:
         "507": {$ref: "#/components/responses/NoRoom"}
     delete:
       operationId: delete
-      summary: Remove a key, there or not
+      summary: Delete a key, whether or not it exists
       responses:
         "204": {$ref: "#/components/responses/Written"}
         "400": {$ref: "#/components/responses/BadRequest"}
@@ -92,10 +92,10 @@ paths:
   /cluster:
     get:
       operationId: cluster
-      summary: What this node knows of the others
+      summary: This node's view of the cluster
       responses:
         "200":
-          description: Its own view; others may have another for a while.
+          description: Other nodes may temporarily disagree.
           content: {application/json: {schema: {$ref: "#/components/schemas/Cluster"}}}
         "400": {$ref: "#/components/responses/BadRequest"}
         "405": {$ref: "#/components/responses/OtherMethod"}
@@ -103,15 +103,15 @@ paths:
   /copies:
     get:
       operationId: copies
-      summary: The keys that this node has, with their versions, 100 at a time
+      summary: List this node's keys and their versions, 100 per page
       parameters:
         - name: after
           in: query
-          description: The last key of the page before.
+          description: The last key of the previous page.
           schema: {type: string, maxLength: 512}
       responses:
         "200":
-          description: In the order of their bytes.
+          description: The keys, sorted bytewise.
           content:
             application/json:
               schema:
@@ -119,7 +119,7 @@ paths:
                 required: [copies, more]
                 additionalProperties: false
                 properties:
-                  more: {type: boolean, description: Whether there are keys behind these.}
+                  more: {type: boolean, description: Whether there is another page.}
                   copies:
                     type: array
                     maxItems: 100
@@ -132,7 +132,7 @@ paths:
                         version: {$ref: "#/components/schemas/Version"}
                         deleted: {type: boolean}
                         others:
-                          description: What the other nodes have, as far as this one knows. 0.0 is none.
+                          description: The other replicas' versions, as far as this node knows. 0.0 means that a replica lacks the key.
                           type: array
                           items:
                             type: object
@@ -144,13 +144,40 @@ paths:
         "400": {$ref: "#/components/responses/BadRequest"}
         "405": {$ref: "#/components/responses/OtherMethod"}
 
+  /events:
+    get:
+      operationId: events
+      summary: This node's latest events, such as elections and unreachable peers
+      responses:
+        "200":
+          description: Up to 32 events since the node started, oldest first.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [events]
+                additionalProperties: false
+                properties:
+                  events:
+                    type: array
+                    items:
+                      type: object
+                      required: [number, at_ms, line]
+                      additionalProperties: false
+                      properties:
+                        number: {type: integer, minimum: 1}
+                        at_ms: {type: integer, minimum: 0, description: Unix time in milliseconds.}
+                        line: {type: string}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "405": {$ref: "#/components/responses/OtherMethod"}
+
   /health:
     get:
       operationId: health
-      summary: Is the node well?
+      summary: Liveness check
       responses:
         "200":
-          description: It is running. /ready reports whether it can serve.
+          description: The node is running. See /ready for whether it can serve requests.
           content:
             application/json:
               schema:
@@ -163,10 +190,10 @@ paths:
   /ready:
     get:
       operationId: ready
-      summary: Can this node serve reads and writes at quorum?
+      summary: Readiness check
       responses:
         "200":
-          description: It can.
+          description: The node can serve reads and writes at level quorum.
           content:
             application/json:
               schema:
@@ -177,7 +204,7 @@ paths:
         "405": {$ref: "#/components/responses/OtherMethod"}
         "503":
           description: |
-            It cannot. The reason is no_cluster, bootstrapping, too_few_nodes, no_leader, disk_full,
+            The node is not ready. The reason is no_cluster, bootstrapping, too_few_nodes, no_leader, disk_full,
             disk_stalled, disk_rolled_back, incompatible_peers or stopping.
           headers: {Retry-After: {$ref: "#/components/headers/RetryAfter"}}
           content: {application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}}
@@ -185,10 +212,10 @@ paths:
   /state:
     get:
       operationId: state
-      summary: What the node holds
+      summary: The node's internal state
       responses:
         "200":
-          description: What /cluster tells, and a fingerprint of all keys and versions.
+          description: The contents of /cluster, plus a hash of all keys and versions.
           content:
             application/json:
               schema:
@@ -197,7 +224,7 @@ paths:
                 additionalProperties: false
                 properties:
                   cluster: {$ref: "#/components/schemas/Cluster"}
-                  fingerprint: {description: Nodes with the same copies have the same., type: integer, minimum: 0}
+                  fingerprint: {description: Equal on nodes whose replicas are equal., type: integer, minimum: 0}
         "405": {$ref: "#/components/responses/OtherMethod"}
 
   # include lib/api/common_paths.yaml
@@ -206,11 +233,11 @@ paths:
 components:
   headers:
     Version:
-      description: Of the key, as a text in quotes.
+      description: The key's version, in double quotes.
       required: true
       schema: {type: string, pattern: "^\"[0-9]{1,20}\\.[0-9]{1,20}\"$"}
     Leader:
-      description: The id of the node that leads, as far as the node that answers hears one.
+      description: The leader's ID. Absent if this node cannot reach a leader.
       schema: {$ref: "#/components/schemas/NodeId"}
     RetryAfter:
       description: Seconds.
@@ -219,35 +246,35 @@ components:
 
   responses:
     Written:
-      description: As many disks have it as the level says.
+      description: The write is durable on as many replicas as the level requires.
       headers:
         ETag: {$ref: "#/components/headers/Version"}
         Store-Leader: {$ref: "#/components/headers/Leader"}
     BadRequest:
-      description: Something in the request cannot be; detail says what. Nothing was changed.
+      description: The request is invalid; detail explains why. Nothing was changed.
       content: {application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}}
     OtherMethod:
-      description: This path has no such method.
+      description: This path does not support the method.
       headers:
-        Allow: {required: true, schema: {type: string}, description: Those that it has.}
+        Allow: {required: true, schema: {type: string}, description: The supported methods.}
       content: {application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}}
     TooLarge:
-      description: A value is larger than 1 MiB, or all keys and values than 256 MiB. Nothing was changed.
+      description: The value exceeds 1 MiB, or the store would exceed 256 MiB. Nothing was changed.
       content: {application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}}
     TooMany:
-      description: Too many requests wait. Nothing was changed; the same may be taken later.
+      description: Too many requests are pending. Nothing was changed; retry later.
       headers: {Retry-After: {$ref: "#/components/headers/RetryAfter"}}
       content: {application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}}
     Later:
       description: |
-        No leader is heard, or fewer nodes than the level needs. Nothing was changed; the same may be
-        taken later.
+        The leader is unreachable, or too few replicas are reachable for this level. Nothing was changed;
+        retry later.
       headers: {Retry-After: {$ref: "#/components/headers/RetryAfter"}}
       content: {application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}}
     TooOld:
       description: |
-        In the time that there is, nothing so new was found as at-least asks for. The write that you have
-        seen may be lost with its leader.
+        The read timed out, because too few replicas responded with a version as new as at-least. The
+        write of that version may have been lost with its leader.
       content: {application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}}
     Unknown:
       description: The request timed out, or the leader changed. The change may or may not have been made, and may still take effect.
@@ -258,13 +285,13 @@ components:
 
   schemas:
     Key:
-      description: 1 to 512 bytes of UTF-8, but not "." and ".." alone, for in a path they mean something else.
+      description: 1 to 512 bytes of UTF-8, except "." and "..", which are special in a path.
       type: string
       minLength: 1
       maxLength: 512
       pattern: "^(?!\\.{1,2}$)[^\\u0000]+$"
     Version:
-      description: The epoch of the leader that gave it, and the leader's count of its writes.
+      description: The epoch of the leader that accepted the write, a dot, and the write's sequence number in that epoch.
       type: string
       pattern: "^(0|[1-9][0-9]{0,18})\\.(0|[1-9][0-9]{0,18})$"
     NodeId: {type: integer, minimum: 1, maximum: 4294967295}
@@ -276,11 +303,11 @@ components:
       properties:
         id: {$ref: "#/components/schemas/NodeId"}
         role: {enum: [follower, candidate, leader]}
-        epoch: {description: The highest that it has heard of., type: integer, minimum: 0}
+        epoch: {description: The highest epoch that this node has seen., type: integer, minimum: 0}
         leader: {$ref: "#/components/schemas/NodeId"}
-        founded: {description: It belongs to a cluster; nodes found one when all of them run., type: boolean}
-        hears_majority: {type: boolean}
-        keys: {description: That it has; deleted ones are counted., type: integer, minimum: 0}
+        founded: {description: Whether this node belongs to a cluster. A cluster bootstraps once all its nodes are running., type: boolean}
+        hears_majority: {description: Whether this node can reach a majority., type: boolean}
+        keys: {description: The number of keys on this node. Deleted keys count too., type: integer, minimum: 0}
         members:
           type: array
           items:
@@ -290,8 +317,8 @@ components:
             properties:
               id: {$ref: "#/components/schemas/NodeId"}
               address: {type: string}
-              heard: {type: boolean}
-              same_copies: {description: As this node, by its last word., type: boolean}
+              heard: {description: Whether this node can reach the member., type: boolean}
+              same_copies: {description: Whether the member last reported the same keys and versions as this node has., type: boolean}
 
     Problem:
       type: object
@@ -301,9 +328,9 @@ components:
         type: {const: about:blank}
         title: {type: string}
         status: {type: integer, minimum: 400, maximum: 599}
-        detail: {type: string, description: A sentence for a person.}
+        detail: {type: string, description: A human-readable explanation.}
         reason:
-          description: Missing where the request did not get as far as the store.
+          description: Absent if the HTTP layer rejected the request.
           enum: [bad_request, no_such_key, unknown, no_leader, too_few_nodes, too_old, too_busy, no_room,
                  too_large, invalid, no_cluster, bootstrapping, disk_full, disk_stalled, disk_rolled_back,
                  incompatible_peers, stopping]

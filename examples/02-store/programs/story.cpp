@@ -12,6 +12,7 @@ std::string name(core::NodeId node) { return "node " + std::to_string(node.value
 }  // namespace
 
 void ToldStore::step(const core::Now& now, const Input& input, Ready& ready) noexcept {
+  wall_ = now.wall;
   see(input);
   const auto* received = std::get_if<core::Receive<Protocol>>(&input);
   const Compare* list = received ? std::get_if<Compare>(&received->message) : nullptr;
@@ -51,6 +52,11 @@ std::optional<Version> ToldStore::version_at(core::NodeId node, const std::strin
   const auto& versions = list->second.versions;
   const auto found = std::ranges::lower_bound(versions, key, {}, &KeyVersion::key);
   return found == versions.end() || found->key != key ? Version{} : found->version;
+}
+
+void ToldStore::add(const std::string& line) {
+  Story::add(line);
+  events_.add(wall_, line);
 }
 
 void ToldStore::tell_who_is_heard() {

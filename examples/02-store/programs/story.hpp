@@ -8,6 +8,7 @@
 
 #include "catch_up.hpp"
 #include "net/story.hpp"
+#include "page/recent_events.hpp"
 #include "store.hpp"
 
 namespace store {
@@ -25,11 +26,16 @@ class ToldStore : public Store, net::Story {
   /// Which version that node has of the key, as far as this one knows: nodes with other copies list
   /// theirs, and the live page shows the first of them. 0.0: it has none.
   std::optional<Version> version_at(core::NodeId node, const std::string& key) const;
+  const page::RecentEvents& events() const { return events_; }
 
  private:
+  /// To the log and to the dashboard.
+  void add(const std::string& line);
   void tell_who_is_heard();
   void tell_who_leads();
 
+  core::UnixTime wall_;
+  page::RecentEvents events_;
   CatchUpProgress catch_up_;
   Role told_role_ = Role::follower;
   core::NodeId told_leader_;

@@ -1,4 +1,4 @@
-add_library(chat_http STATIC http.cpp logged_chat.cpp)
+add_library(chat_http STATIC http.cpp logged_chat.cpp room_list.cpp)
 target_compile_options(chat_http PRIVATE ${LAB_WARNINGS})
 target_link_libraries(chat_http PUBLIC chat_any api page)
 lab_embed(chat_http openapi.yaml files.hpp chat::openapi_yaml)

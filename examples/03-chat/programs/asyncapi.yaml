@@ -7,15 +7,15 @@ info:
     or none.
 
     A client remembers each room's log and the number of the last message it received. After a disconnect, it joins with
-    both, at any server, and gets what it missed. If joined has another log, or a last below the client's, the room was
-    reset. A client retries a say with the same id until it gets said, refused or unknown, so the message is stored
-    once. To rejoin a room on the same connection, leave it first and wait for left.
+    both, at any server, and gets what it missed. If `joined` has a different `log`, or a `last` below the client's, the room was
+    reset. A client retries a `say` with the same `id` until it gets `said`, `refused` or `unknown`, so the message is stored
+    once. To rejoin a room on the same connection, leave it first and wait for `left`.
 
-    A command with a missing, unknown or wrongly typed field gets misunderstood. One with an empty or overlong string
-    gets refused. Limits count bytes of UTF-8, so they are stricter than maxLength for text that is not ASCII.
+    A command with a missing, unknown or wrongly typed field gets `misunderstood`. A command with an empty or overlong string
+    gets `refused`. Limits count bytes of UTF-8, so they are stricter than maxLength for text that is not ASCII.
 
     Close codes: 1001, the server is shutting down; 1013, the client fell behind the retained history, a room was reset,
-    or the broker did not respond to a join or say in time. Reconnect and retry after both. The others are client errors:
+    or the broker did not respond to a `join` or `say` in time. Reconnect and retry after both. The others are client errors:
     1002, an invalid frame; 1003, a binary frame; 1007, invalid UTF-8; 1009, a message above 64 KiB.
 defaultContentType: application/json
 servers:
@@ -75,13 +75,13 @@ components:
         room: {$ref: "#/components/schemas/Room"}
         number: {$ref: "#/components/schemas/Number"}
         id: {$ref: "#/components/schemas/Id"}
-        from: {type: string, description: A name.}
+        from: {type: string, description: The sender's name.}
         text: {type: string}
         at: {type: integer, description: "Seconds since 1970, by the broker's clock."}
 
   messages:
     join:
-      summary: Joins a room and resumes after message number after. Without it, the last 50 messages are sent.
+      summary: Joins a room and resumes after the sequence number in `after`. Without `after`, the last 50 messages are sent.
       payload:
         type: object
         required: [type, room, name]
@@ -94,6 +94,7 @@ components:
           after: {$ref: "#/components/schemas/Number"}
 
     leave:
+      summary: Leaves a room. The response is `left`, even if the client had not joined the room.
       payload:
         type: object
         required: [type, room]
@@ -103,6 +104,7 @@ components:
           room: {$ref: "#/components/schemas/Room"}
 
     say:
+      summary: Posts a message to a joined room.
       payload:
         type: object
         required: [type, room, id, seen, text]
@@ -114,8 +116,8 @@ components:
           seen:
             allOf: [{$ref: "#/components/schemas/Number"}]
             description: >-
-              The room's last message when this one was first sent, as far as the client knew from joined, said and
-              message. A retry keeps it, or advances it over consecutive messages that have other ids.
+              The room's last message when this one was first sent, as far as the client knew from `joined`, `said` and
+              `message`. A retry keeps it, or advances it over consecutive messages that have other ids.
               After a reset, a retry sends 0.
           text:
             type: string
@@ -124,7 +126,7 @@ components:
             description: At most 4000 bytes, unless the server runs with another --max-text-bytes.
 
     read:
-      summary: Asks for older messages, a page at a time; without before, for the last ones.
+      summary: Requests one page of history. Without `before`, the page has the latest messages.
       payload:
         type: object
         required: [type, room]
@@ -135,7 +137,7 @@ components:
           before: {$ref: "#/components/schemas/Number"}
 
     joined:
-      summary: Messages follow, starting at first. Any between after and first are no longer retained.
+      summary: Acknowledges a `join`. Messages follow, starting at `first`. Those between `after` and `first` are no longer retained.
       payload:
         type: object
         required: [type, room, log, first, last]
@@ -148,6 +150,7 @@ components:
           last: {$ref: "#/components/schemas/Number"}
 
     left:
+      summary: Acknowledges a `leave`.
       payload:
         type: object
         required: [type, room]
@@ -169,6 +172,7 @@ components:
           number: {$ref: "#/components/schemas/Number"}
 
     page:
+      summary: The response to a `read`, oldest message first.
       payload:
         type: object
         required: [type, messages]
@@ -178,7 +182,7 @@ components:
           messages: {type: array, items: {$ref: "#/components/schemas/Message"}}
 
     refused:
-      summary: Nothing was done.
+      summary: The command was rejected. Nothing was changed.
       payload:
         type: object
         required: [type, room, id, reason]
@@ -193,7 +197,7 @@ components:
                    no_server, no_broker]
 
     unknown:
-      summary: This say was not stored now, but may have been earlier. The room has dropped messages after seen.
+      summary: The outcome of a `say` is unknown. This attempt stored nothing, but the room no longer retains all messages after `seen`, so an earlier attempt may have been stored.
       payload:
         type: object
         required: [type, room, id]
@@ -220,10 +224,10 @@ components:
           type: {const: presence}
           room: {$ref: "#/components/schemas/Room"}
           people: {type: array, items: {type: string}}
-          others: {type: integer, description: The number of members left out of people.}
+          others: {type: integer, description: The number of members omitted from `people`.}
 
     misunderstood:
-      summary: The frame was not a valid command. Nothing was done.
+      summary: The frame was not a valid command. Nothing was changed.
       payload:
         type: object
         required: [type, detail]

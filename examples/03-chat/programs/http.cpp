@@ -10,6 +10,7 @@
 #include "net/metrics.hpp"
 #include "net/text.hpp"
 #include "page/files.hpp"
+#include "room_list.hpp"
 #include "wire/json.hpp"
 
 namespace chat {
@@ -62,6 +63,13 @@ Asking ask_for_web_socket(const Places&, const HttpRequest&) {
       426, "no_web_socket", "This path requires a WebSocket, with subprotocol chat.1 or none.");
   response.headers.push_back({"Upgrade", "websocket"});
   return std::unexpected(std::move(response));
+}
+
+Asking list_rooms(const Places&, const HttpRequest& request) {
+  if (const auto query = api::no_query_in(request); !query) return bad_request(query.error());
+  const std::string names = net::array_text(room_list().names(), wire::json_quoted);
+  const std::string body = net::ObjectText().json("rooms", names).take();
+  return std::unexpected(net::json_response(200, body + "\n"));
 }
 
 Asking read_messages(const Places& places, const HttpRequest& request) {
@@ -144,6 +152,7 @@ Api::Api(bool is_broker, Kind kind) : is_broker_(is_broker) {
   }
   routes_.add("GET", "/page/{file}", show_part);
   routes_.add("GET", "/chat", ask_for_web_socket);
+  routes_.add("GET", "/rooms", list_rooms);
   routes_.add("GET", "/rooms/{room}/messages", read_messages);
   const Handler at_broker = kind == Kind::shipped ? delete_room : reject_deletion;
   routes_.add("DELETE", "/rooms/{room}", is_broker ? at_broker : refer_to_broker);

@@ -2,6 +2,7 @@
 //
 //   GET /                                  200 the page in which people talk, with its files
 //   GET /chat                              becomes a WebSocket; asyncapi.yaml describes its texts
+//   GET /rooms                             200 {"rooms": [...]}, the names of those with messages
 //   GET /rooms/{room}/messages?before=N    200 {"messages": [...]}, the oldest first
 //   DELETE /rooms/{room}                   204, at the broker only
 //   GET /openapi.yaml, /asyncapi.yaml      200 all of this, exactly

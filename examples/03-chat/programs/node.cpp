@@ -7,6 +7,8 @@
 #include "net/address.hpp"
 #include "net/peer_list.hpp"
 #include "net/program.hpp"
+#include "page/ports.hpp"
+#include "room_list.hpp"
 #include "system/node_main.hpp"
 
 namespace {
@@ -65,13 +67,21 @@ int main(int argc, char** argv) {
   bool restored = false;
   flags.turn("--restored", restored, true,
              "Broker: use once after restoring a backup, so that all clients reload their rooms");
-  flags.check([&] { return take_members(peers, flags.given("--peer-port"), options, config); });
+  std::string dashboard_ports;
+  flags.add("--dashboard-ports", dashboard_ports,
+            "Server: the client ports of all servers on this machine, comma-separated. Each "
+            "server's page may then send requests to the other servers, and links to them");
+  flags.check([&] {
+    const std::string wrong = page::share_between(dashboard_ports, options.allowed_origins);
+    return wrong.empty() ? take_members(peers, flags.given("--peer-port"), options, config) : wrong;
+  });
 
   const auto run = [&]<class Core>(chat::Api::Kind kind) {
     config.broker_timeout_ms = broker_timeout_ms;
     config.restored = restored;
     const bool is_broker = config.self == config.members.front().id;
-    return net::run_node<Core>(config, options, chat::Api(is_broker, kind));
+    if (!options.record.empty()) chat::room_list().stop_sharing();
+    return net::run_node<chat::WithRoomList<Core>>(config, options, chat::Api(is_broker, kind));
   };
   return sys::node_main<chat::Definition>(
       flags, argc, argv, [&] { return run.operator()<chat::LoggedChat>(chat::Api::Kind::shipped); },

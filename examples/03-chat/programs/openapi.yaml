@@ -21,6 +21,23 @@ paths:
           description: The request did not ask for a WebSocket, or asked for another version or subprotocol.
           content: {application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}}
 
+  /rooms:
+    get:
+      operationId: list_rooms
+      summary: List the rooms that have messages
+      responses:
+        "200":
+          description: The first 250 names. A server returns the last list that it received from the broker.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [rooms]
+                additionalProperties: false
+                properties: {rooms: {type: array, maxItems: 250, items: {type: string}}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "405": {$ref: "#/components/responses/OtherMethod"}
+
   /rooms/{room}/messages:
     parameters:
       - name: room
@@ -30,15 +47,15 @@ paths:
         schema: {type: string, minLength: 1, maxLength: 64}
     get:
       operationId: messages
-      summary: Messages of a room, a page at a time
+      summary: Read one page of a room's history
       parameters:
         - name: before
           in: query
-          description: Only messages with lower numbers; without it, the last ones.
+          description: Return the messages just before this sequence number. By default, the latest messages.
           schema: {type: integer, minimum: 0, maximum: 4294967295}
       responses:
         "200":
-          description: The last 50 of these, the oldest first.
+          description: Up to 50 messages, oldest first.
           content: {application/json: {schema: {$ref: "#/components/schemas/Page"}}}
         "400": {$ref: "#/components/responses/BadRequest"}
         "405": {$ref: "#/components/responses/OtherMethod"}
@@ -75,10 +92,10 @@ paths:
   /ready:
     get:
       operationId: ready
-      summary: Can the node serve requests?
+      summary: Readiness check
       responses:
         "200":
-          description: It can.
+          description: The node can serve requests.
           content:
             application/json:
               schema:
@@ -92,10 +109,10 @@ paths:
   /health:
     get:
       operationId: health
-      summary: Is the process alive?
+      summary: Liveness check
       responses:
         "200":
-          description: It is.
+          description: The node is running.
           content:
             application/json:
               schema:
@@ -108,10 +125,10 @@ paths:
   /state:
     get:
       operationId: state
-      summary: Who is in which room, as far as this node knows
+      summary: This node's rooms and their members
       responses:
         "200":
-          description: The broker's rooms are those with messages, a server's those with people. With --core, there is only the role.
+          description: The broker lists the rooms that have messages, and a server lists the rooms that its clients have joined. With --core, there is only the role.
           content:
             application/json:
               schema:
@@ -194,14 +211,14 @@ paths:
 components:
   responses:
     BadRequest:
-      description: The request cannot be understood.
+      description: The request is invalid; detail explains why. Nothing was changed.
       content: {application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}}
     Unavailable:
       description: The reason is no_broker, too_busy, disk_full, disk_stalled, incompatible_peers or stopping. Nothing was changed.
       headers: {Retry-After: {required: true, schema: {const: 1}}}
       content: {application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}}
     OtherMethod:
-      description: The path does not take this method; the header Allow tells which it takes.
+      description: This path does not support the method. The Allow header lists the supported methods.
       headers: {Allow: {required: true, schema: {type: string}}}
       content: {application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}}
   schemas:
@@ -217,9 +234,9 @@ components:
       additionalProperties: false
       properties:
         room: {type: string}
-        number: {type: integer, minimum: 1, description: "1, 2, 3 and so on in its room, without a gap."}
+        number: {type: integer, minimum: 1, description: "The sequence number in its room: 1, 2, 3 and so on, without gaps."}
         id: {type: string}
-        from: {type: string, description: A name.}
+        from: {type: string, description: The sender's name.}
         text: {type: string}
         at: {type: integer, description: Seconds since 1970.}
     Room:
@@ -228,7 +245,7 @@ components:
       additionalProperties: false
       properties:
         room: {type: string}
-        first: {type: integer, description: The number of the first message that it has.}
+        first: {type: integer, description: The number of the oldest message that this node retains.}
         last: {type: integer}
         people: {type: array, items: {type: string}}
         connections: {type: integer, description: Servers only.}
@@ -240,9 +257,9 @@ components:
         type: {const: about:blank}
         title: {type: string}
         status: {type: integer, minimum: 400, maximum: 599}
-        detail: {type: string, description: A sentence for a person.}
+        detail: {type: string, description: A human-readable explanation.}
         reason:
-          description: Missing where the request did not get as far as the chat.
+          description: Absent if the HTTP layer rejected the request.
           enum: [bad_request, no_web_socket, too_busy, no_server, no_broker, broker_only, no_such_room, disk_full,
                  disk_stalled, incompatible_peers, shipped_core_only, stopping, unknown]
         outcome: {enum: [not_done, unknown]}

@@ -1,4 +1,4 @@
-lab_library(raft_story SOURCES story.cpp LINKS raft_core)
+lab_library(raft_story SOURCES story.cpp LINKS raft_core page)
 add_library(raft_http STATIC http.cpp http_answers.cpp http_requests.cpp http_client.cpp page.cpp
             flags.cpp alone.cpp readiness.cpp)
 target_compile_options(raft_http PRIVATE ${LAB_WARNINGS})

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <deque>
 #include <variant>
 
 #include "core/overloaded.hpp"
@@ -107,11 +108,9 @@ void Observer::become(Role role, core::NodeId leader, const std::string& event) 
 }
 
 void Observer::log_event(const std::string& event) {
-  constexpr std::size_t max_events = 12;
   const std::string line = "term " + std::to_string(term_.value) + "  " + event;
   net::log_info(line);
-  events_.push_back(told_json({++event_count_, now_.wall, line}));
-  if (events_.size() > max_events) events_.pop_front();
+  events_.add(now_.wall, line);
 }
 
 std::string Observer::cluster_json() const {
@@ -152,7 +151,7 @@ std::string Observer::log_json() const {
   return net::ObjectText()
       .json("entries", net::array_text(entries, unchanged))
       .json("nodes", net::array_text(nodes, unchanged))
-      .json("told", net::array_text(events_, unchanged))
+      .json("told", events_.json())
       .take();
 }
 

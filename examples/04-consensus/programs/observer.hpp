@@ -3,11 +3,11 @@
 #pragma once
 
 #include <cstdint>
-#include <deque>
 #include <map>
 #include <string>
 #include <vector>
 
+#include "page/recent_events.hpp"
 #include "raft.hpp"
 
 namespace raft {
@@ -53,8 +53,7 @@ class Observer {
   std::map<core::NodeId, Index> match_index_;
 
   std::map<core::NodeId, core::Instant> last_received_;
-  std::deque<std::string> events_;  // the most recent, as JSON
-  std::uint64_t event_count_ = 0;
+  page::RecentEvents events_;
 };
 
 }  // namespace raft

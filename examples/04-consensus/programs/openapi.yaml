@@ -280,10 +280,10 @@ paths:
   /health:
     get:
       operationId: health
-      summary: Is the node running?
+      summary: Liveness check
       responses:
         "200":
-          description: It is. See /ready for whether it can serve requests.
+          description: The node is running. See /ready for whether it can serve requests.
           content:
             application/json:
               schema:
@@ -296,10 +296,10 @@ paths:
   /ready:
     get:
       operationId: ready
-      summary: Can this node serve requests?
+      summary: Readiness check
       responses:
         "200":
-          description: It can.
+          description: The node can serve requests.
           content:
             application/json:
               schema:
@@ -310,7 +310,8 @@ paths:
         "405": {$ref: "#/components/responses/OtherMethod"}
         "503":
           description: |
-            It cannot. The reason is bootstrapping, not_a_member, no_leader, no_quorum, rolled_back,
+            The node cannot serve requests.
+            The reason is bootstrapping, not_a_member, no_leader, no_quorum, rolled_back,
             diverged, disk_full, disk_stalled, incompatible_peers, catching_up or stopping.
           headers:
             Retry-After: {required: true, schema: {type: integer, minimum: 1}, description: Seconds.}

@@ -1,7 +1,6 @@
 #include "page.hpp"
 
 #include <algorithm>
-#include <chrono>
 #include <variant>
 #include <vector>
 
@@ -74,15 +73,6 @@ std::string words_of(const Payload& payload) {
                     payload);
 }
 
-std::string told_json(const ToldRaft::Told& told) {
-  const auto at = std::chrono::duration_cast<std::chrono::milliseconds>(told.at.time_since_epoch());
-  return net::ObjectText()
-      .number("number", told.number)
-      .number("at_ms", static_cast<std::uint64_t>(at.count()))
-      .text("line", told.line)
-      .take();
-}
-
 net::HttpResponse page_file(std::string_view path) {
   if (path == "/page.css") return page::file(path, page_css());
   if (path == "/page.js") return page::file(path, page_js());
@@ -94,7 +84,7 @@ std::string log_json(const ToldRaft& core) {
   return net::ObjectText()
       .json("entries", entries_json(core.log()))
       .json("nodes", nodes_json(core))
-      .json("told", net::array_text(core.last_told(), told_json))
+      .json("told", core.events().json())
       .take();
 }
 

@@ -15,8 +15,7 @@ net::HttpResponse page_file(std::string_view path);
 /// The end of this node's log, what it knows of the others, and what it has told last.
 std::string log_json(const ToldRaft& core);
 
-/// Parts of that: the description of a log entry, and one event as JSON.
+/// The description of a log entry.
 std::string words_of(const Payload& payload);
-std::string told_json(const ToldRaft::Told& told);
 
 }  // namespace raft

@@ -327,10 +327,7 @@ void ToldRaft::add(const std::string& line) {
   if (!is_founded() && !told_.insert(line).second) return;
   const std::string whole = in_term(current_term()) + line;
   Story::add(whole);
-  constexpr std::size_t most_shown = 12;
-  const std::uint64_t last = last_told_.empty() ? 0 : last_told_.back().number;
-  last_told_.push_back({last + 1, now_.wall, whole});
-  if (last_told_.size() > most_shown) last_told_.pop_front();
+  events_.add(now_.wall, whole);
 }
 
 bool ToldRaft::hears(core::NodeId node) const {

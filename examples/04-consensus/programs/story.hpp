@@ -4,13 +4,13 @@
 #pragma once
 
 #include <cstdint>
-#include <deque>
 #include <map>
 #include <set>
 #include <string>
 
 #include "catch_up.hpp"
 #include "net/story.hpp"
+#include "page/recent_events.hpp"
 #include "raft.hpp"
 
 namespace raft {
@@ -25,14 +25,8 @@ class ToldRaft : public Raft, net::Story {
 
   void step(const core::Now& now, const Input& input, Ready& ready) noexcept;
 
-  /// A line of the story, as the live page shows it.
-  struct Told {
-    std::uint64_t number = 0;  // 1 is the first since the start
-    core::UnixTime at;
-    std::string line;
-  };
-  /// The last few, the oldest first. Some may wait for the disk still.
-  const std::deque<Told>& last_told() const { return last_told_; }
+  /// Some of them may still be waiting for the disk.
+  const page::RecentEvents& events() const { return events_; }
   /// Whether that node has said anything to this one in the last half second.
   bool hears(core::NodeId node) const;
   /// Whether a leader's log has contradicted entries that this node committed.
@@ -78,7 +72,7 @@ class ToldRaft : public Raft, net::Story {
   CatchUp catch_up_;
   std::map<core::NodeId, std::string> last_denial_;  // of a pre-vote, as logged for each candidate
   std::map<core::NodeId, core::Instant> heard_at_;   // when each said something last
-  std::deque<Told> last_told_;
+  page::RecentEvents events_;
 
   std::map<core::NodeId, std::string> why_no_vote_;      // to whoever asked last, and gets none
   std::map<core::NodeId, std::string> why_no_pre_vote_;  // likewise

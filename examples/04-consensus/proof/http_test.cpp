@@ -110,7 +110,8 @@ TEST_F(RaftHttp, AsksLinearizablyUnlessTheQuestionSaysStale) {
                                   "consistency=stale&consistency=stale", "stale", "x=1"}) {
     expect_refused(ask("GET", "/kv/a?" + query), 400, R"("reason":"bad_request")");
   }
-  expect_refused(ask("PUT", "/kv/a?consistency=stale"), 400, "this path takes nothing");
+  expect_refused(ask("PUT", "/kv/a?consistency=stale"), 400,
+                 "this path accepts no query parameters");
 }
 
 // ---- Conditions and sessions --------------------------------------------------------------------

@@ -37,17 +37,19 @@
         in: path
         required: true
         schema:
-          enum: [bar.js, cluster.css, cluster.js, dashboard.js, events.js, frame.css, layout.js, links.js, links.json,
-            node.js, part.js, parts.css, photo.js, picture.js, ports.json, replicas.js, table.js]
+          enum: [bar.js, chart.js, cluster.css, cluster.js, dashboard.js, events.js, frame.css, frame.js, headline.js,
+            inter.woff2, layout.js, links.js, links.json, node.js, part.js, parts.css, photo.js, picture.js, plot.js,
+            ports.json, replicas.js, table.js, timeline.js]
     get:
       operationId: page_part
       summary: Files shared by the pages of all systems
       responses:
         "200":
-          description: A script or a stylesheet, the ports of --dashboard-ports, or the servers that ./lab up is running.
+          description: A script, a stylesheet, a font, the ports of --dashboard-ports, or the servers that ./lab up is running.
           content:
             text/javascript: {schema: {type: string}}
             text/css: {schema: {type: string}}
+            font/woff2: {schema: {}}
             application/json: {schema: {type: array, items: {type: [integer, object]}}}
         "400": {$ref: "#/components/responses/BadRequest"}
         "404":

@@ -1,7 +1,7 @@
 // <lab-cluster>: a map of a cluster with its messages in flight, beside a table of what each member stores.
 import { bendOf, pointOn } from './layout.js';
 import { keep, make, Part, setAttribute, setText } from './part.js';
-import { photoIn } from './photo.js';
+import { photoIn, setIllustrated } from './photo.js';
 
 /** @import { Place } from './layout.js' */
 
@@ -236,15 +236,6 @@ const colorOf = (series) =>
   series === undefined ? undefined : `series-${((series + SERIES_COLORS - 1) % SERIES_COLORS) + 1}`;
 
 const coordinates = (/** @type {Place} */ { x, y }) => `${x.toFixed(4)} ${y.toFixed(4)}`;
-
-/**
- * Like setText, with the picture of a photo that the text names.
- * @type {(element: Element, text?: string) => void}
- */
-function setIllustrated(element, text = '') {
-  if (element.textContent !== text) element.replaceChildren(...photoIn(text), text);
-  element.toggleAttribute('hidden', text === '');
-}
 
 /** @param {'div' | 'button'} tag */
 function makeMember(tag) {

@@ -1,19 +1,31 @@
 // What the dashboards of the store and of Raft share: polling every node, the map of the cluster, and the form.
 import './cluster.js';
+import './events.js';
+import { byId, get, poll, sharedOrigins, showExperiments, showHeadline, startFrame } from './frame.js';
+import { headlineOf } from './headline.js';
 import { inRing } from './layout.js';
 import { keep, make, setText } from './part.js';
 import { ROLE_TONES } from './replicas.js';
+import { extendHistory, timelineOf } from './timeline.js';
 
 /** @import { Link, Member, Table } from './cluster.js' */
+/** @import { Experiment } from './frame.js' */
+/** @import { Consequences } from './headline.js' */
 /** @import { Part } from './part.js' */
+/** @import { NodeEvent } from './timeline.js' */
 
 /**
  * @typedef {object} Report what a node says about itself
  * @property {number} id
  * @property {keyof typeof ROLE_TONES} role
+ * @property {number} term or epoch
  * @property {string} note "term 3"
  * @property {number} [leader]
  * @property {number[]} members
+ * @property {number[]} voters
+ * @property {boolean} hasMajority whether it reaches a majority of the voters
+ * @property {string} [problem] why it is not ready, if it leads a majority
+ * @property {NodeEvent[]} events its latest
  * @property {Map<number, boolean>} reaches for each peer that it expects messages from, whether they arrive
  */
 
@@ -31,43 +43,34 @@ import { ROLE_TONES } from './replicas.js';
  * @typedef {object} Dashboard
  * @property {string} prefix of the nodes' names
  * @property {(get: (path: string) => Promise<Response>, previous?: R) => Promise<R>} read
- * @property {(nodes: Node<R>[]) => Table} show returns the table, and may update the rest of the page
+ * @property {(nodes: Node<R>[]) => Table} show
+ * @property {Consequences} consequences
+ * @property {(leader: string, down: string[]) => Experiment[]} experiments `down` is never empty
  * @property {(button: string, form: FormData) => {method: string, query: string}} request
  */
 
+/**
+ * @template {Report} R
+ * @typedef {Map<string, {report?: R, isLive: boolean, history: NodeEvent[]}>} Sources by the base of their URLs
+ */
+
 const PERIOD_MS = 500;
-const POLL_TIMEOUT_MS = 2000;
 const REQUEST_TIMEOUT_MS = 15_000;
 /** The base of the URLs of the node that served this page. */
 const OWN = '';
-
-const byId = (/** @type {string} */ id) => /** @type {HTMLElement} */ (document.getElementById(id));
-const sleep = () => new Promise((resolve) => setTimeout(resolve, PERIOD_MS));
-const get = (/** @type {string} */ url) => fetch(url, { signal: AbortSignal.timeout(POLL_TIMEOUT_MS) });
-
-/** The other nodes of --dashboard-ports. They accept this page only if it came straight from one of those ports. */
-async function otherBases() {
-  /** @type {number[] | undefined} */
-  const ports = await get('page/ports.json')
-    .then((response) => response.json())
-    .catch(() => undefined);
-  if (!ports) return undefined;
-  const { hostname, port } = location;
-  if (!['127.0.0.1', 'localhost'].includes(hostname) || !ports.includes(Number(port))) return [];
-  return ports.filter((other) => other !== Number(port)).map((other) => `http://${hostname}:${other}/`);
-}
 
 /**
  * A node that this page cannot read is described by those that it can.
  * @param {Node<Report>[]} nodes
  * @param {Report[]} live
+ * @param {boolean} seesAll
  * @returns {Member[]}
  */
-function membersOf(nodes, live) {
+function membersOf(nodes, live, seesAll) {
   return nodes.map(({ id, title, report, isLive }, index) => {
     const member = { id: title, title, place: inRing(index, nodes.length), timer: 1 };
     if (report && isLive) return { ...member, role: report.role, note: report.note, tone: ROLE_TONES[report.role] };
-    if (report) return { ...member, fault: 'not responding' };
+    if (report || seesAll) return { ...member, fault: 'not responding' };
     const opinions = live.map(({ reaches }) => reaches.get(id));
     if (opinions.includes(false) && !opinions.includes(true)) return { ...member, fault: 'unreachable' };
     if (live.some(({ leader }) => leader === id)) return { ...member, role: 'leader', tone: 'accent' };
@@ -89,7 +92,7 @@ function linksOf(nodes) {
         from: a.title,
         to: b.title,
         isBroken: opinions.includes(false),
-        words: `${a.title} and ${b.title}`,
+        words: a.isLive && b.isLive ? `${a.title} and ${b.title}` : '', // the headline names a node that is down
       };
       return opinions.every((opinion) => opinion === undefined) ? [] : [link];
     }),
@@ -128,10 +131,10 @@ function handleForm(request) {
 /**
  * @template {Report} R
  * @param {Dashboard<R>} dashboard
- * @param {Map<string, {report?: R, isLive: boolean}>} sources by the base of their URLs
+ * @param {Sources<R>} sources
  */
-function draw({ prefix, show }, sources) {
-  const known = [...sources].flatMap(([base, { report, isLive }]) => (report ? [{ base, report, isLive }] : []));
+function draw({ prefix, show, consequences, experiments }, sources) {
+  const known = [...sources].flatMap(([base, { report, ...rest }]) => (report ? [{ base, report, ...rest }] : []));
   const live = known.filter(({ isLive }) => isLive).map(({ report }) => report);
   const reports = live.length > 0 ? live : known.map(({ report }) => report);
   const ids = [...new Set(reports.flatMap(({ id, members }) => [id, ...members]))].sort((a, b) => a - b);
@@ -142,18 +145,22 @@ function draw({ prefix, show }, sources) {
     ...known.find((one) => one.report.id === id),
   }));
   const links = linksOf(nodes);
-  const cluster = /** @type {Part} */ (document.querySelector('lab-cluster'));
-  cluster.state = { members: membersOf(nodes, live), links, table: show(nodes) };
+  const seesAll = ids.length > 0 && sources.size >= ids.length;
+  const part = (/** @type {string} */ name) => /** @type {Part} */ (document.querySelector(name));
+  part('lab-cluster').state = { members: membersOf(nodes, live, seesAll), links, table: show(nodes) };
+  part('lab-events').state = { title: 'Events, oldest first', none: 'None yet.', events: timelineOf(nodes, prefix) };
 
-  const broken = links.filter(({ isBroken }) => isBroken).map(({ words }) => words);
-  setText(byId('links'), broken.length > 0 ? `Messages are not getting through between ${broken.join(', ')}.` : '');
-  const own = sources.get(OWN);
-  const name = own?.report ? prefix + own.report.id : 'the node';
-  const extent =
-    sources.size > 1 ? `${live.length} of ${ids.length} nodes are responding` : `This is the view of ${name}`;
-  const outage = `This page came from ${name}, which is not responding. ${live.length > 0 ? extent : 'Retrying'}`;
-  setText(byId('status'), `${own?.isLive ? extent : outage}.`);
-  byId('status').classList.toggle('silent', !own?.isLive);
+  const headline = headlineOf(nodes, seesAll, consequences);
+  const broken = links.flatMap(({ isBroken, words }) => (isBroken && words ? [words] : []));
+  const details = [
+    headline.detail,
+    broken.length > 0 && headline.mood !== 'bad' && `No messages are passing between ${broken.join(', ')}.`,
+    !seesAll && 'This page cannot poll every node.',
+  ];
+  showHeadline({ ...headline, detail: details.filter(Boolean).join(' ') });
+  const leader = prefix + (live.toSorted((a, b) => b.term - a.term).find((one) => one.leader)?.leader ?? ids[0] ?? 1);
+  const down = nodes.filter(({ isLive }) => seesAll && !isLive).map(({ title }) => title);
+  showExperiments(experiments(leader, down.length > 0 ? down : [leader]));
 
   const choices = known.toSorted((a, b) => a.report.id - b.report.id);
   const makeOption = (/** @type {{base: string}} */ { base }) =>
@@ -173,26 +180,30 @@ function draw({ prefix, show }, sources) {
  * @param {Dashboard<R>} dashboard
  */
 export async function runDashboard(dashboard) {
-  /** @type {Map<string, {report?: R, isLive: boolean}>} */
+  startFrame();
+  handleForm(dashboard.request);
+  const others = (await sharedOrigins()).filter((origin) => origin !== location.origin);
+  const bases = [OWN, ...others.map((origin) => `${origin}/`)];
+  /** @type {Sources<R>} */
   const sources = new Map();
 
-  /** @param {string} base */
-  async function pollOnce(base) {
-    const previous = sources.get(base)?.report;
-    const report = await dashboard.read((path) => get(base + path), previous).catch(() => undefined);
-    sources.set(base, { report: report ?? previous, isLive: report !== undefined });
-    draw(dashboard, sources);
+  /** @type {(base: string, previous?: R) => Promise<R>} */
+  async function read(base, previous) {
+    const report = await dashboard.read((path) => get(base + path), previous);
+    if (report.role !== 'leader' || !report.hasMajority) return report;
+    return { ...report, problem: (await (await get(`${base}ready`)).json()).detail };
   }
 
-  /** @param {string} base */
-  async function poll(base) {
-    for (; ; await sleep()) if (!document.hidden) await pollOnce(base);
+  for (const base of bases) {
+    poll(PERIOD_MS, async () => {
+      const { report: previous, history = [] } = sources.get(base) ?? {};
+      const report = await read(base, previous).catch(() => undefined);
+      sources.set(base, {
+        report: report ?? previous,
+        isLive: report !== undefined,
+        history: extendHistory(history, report?.events ?? [], previous?.events ?? []),
+      });
+      if (sources.size === bases.length) draw(dashboard, sources);
+    });
   }
-
-  handleForm(dashboard.request);
-  await pollOnce(OWN);
-  poll(OWN);
-  let others = await otherBases();
-  for (; !others; others = await otherBases()) await sleep();
-  for (const base of others) poll(base);
 }

@@ -1,4 +1,4 @@
-// <lab-events>: what has happened, in words, newest first.
+// <lab-events>: what has happened, in words. The list reads downward in time, and stays scrolled to its end.
 import { Part, keep, make, setAttribute, setText } from './part.js';
 
 /** @import { Mood } from './node.js' */
@@ -22,6 +22,7 @@ export class Events extends Part {
   #title = make('h3');
   #none = make('p', 'lab-note');
   #list = make('ol');
+  #scroller = Object.assign(make('div', 'lab-scroller', this.#list), { tabIndex: 0, role: 'group' });
   // A screen reader reads out the newest event, and not all of a hundred that come at once.
   #spoken = make('p', 'lab-unseen');
   #quietUntil = 0;
@@ -31,7 +32,7 @@ export class Events extends Part {
   build() {
     this.#list.setAttribute('role', 'list');
     this.#spoken.setAttribute('role', 'status');
-    this.append(this.#title, this.#none, this.#list, this.#spoken);
+    this.append(this.#title, this.#none, this.#scroller, this.#spoken);
     this.#newest = this.state.events[0]?.id; // what was there before nobody has to be told
   }
 
@@ -39,8 +40,9 @@ export class Events extends Part {
   draw({ title, events, none }) {
     setText(this.#title, title);
     setText(this.#none, events.length === 0 ? none : '');
-    this.#list.toggleAttribute('hidden', events.length === 0);
-    keep(this.#list, events, (event) => event.id, makeEvent, drawEvent);
+    setAttribute(this.#scroller, 'aria-label', title);
+    this.#scroller.toggleAttribute('hidden', events.length === 0);
+    keep(this.#list, events.toReversed(), (event) => event.id, makeEvent, drawEvent);
     this.#speak(events);
   }
 

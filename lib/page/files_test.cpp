@@ -32,14 +32,15 @@ void follow_imports(const std::string& name, std::set<std::string>& seen) {
 
 TEST(PageParts, AreServedWithAllThatTheyImport) {
   std::set<std::string> seen;
-  for (const char* first : {"picture.js", "events.js", "table.js", "dashboard.js"})
+  for (const char* first : {"picture.js", "events.js", "table.js", "dashboard.js", "chart.js"})
     follow_imports(first, seen);
-  EXPECT_EQ(seen.size(), 12U);
+  EXPECT_EQ(seen.size(), 17U);
   for (const std::string& name : seen) {
     EXPECT_EQ(part(name).content_type, "text/javascript; charset=utf-8") << name;
   }
   EXPECT_EQ(part("parts.css").content_type, "text/css; charset=utf-8");
   EXPECT_EQ(part("parts.css").body.view(), parts_css());
+  EXPECT_THAT(std::string(part("inter.woff2").body.view()), StartsWith("wOF2"));
   EXPECT_EQ(part("samples.html").status, 404U);
 }
 

@@ -1,6 +1,7 @@
 // <lab-node>: a process, or a place where things wait, with what it holds.
 import './bar.js';
 import { Part, keep, make, setAttribute, setText } from './part.js';
+import { setIllustrated } from './photo.js';
 
 /** @import { BarState } from './bar.js' */
 
@@ -66,7 +67,7 @@ function makeThing() {
  */
 function drawThing(element, thing) {
   setAttribute(element, 'mood', thing.mood);
-  setText(element.children[0], thing.text);
+  setIllustrated(element.children[0], thing.text);
   setText(element.children[1], thing.note);
 }
 

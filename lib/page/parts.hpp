@@ -20,5 +20,11 @@ std::string_view photo_js();
 std::string_view picture_js();
 std::string_view replicas_js();
 std::string_view table_js();
+std::string_view chart_js();
+std::string_view frame_js();
+std::string_view headline_js();
+std::string_view plot_js();
+std::string_view timeline_js();
+std::string_view inter_woff2();
 
 }  // namespace page

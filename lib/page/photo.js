@@ -73,3 +73,12 @@ export function photoIn(text) {
   }
   return [svg];
 }
+
+/**
+ * Like setText, with the picture of a photo that the text names.
+ * @type {(element: Element, text?: string) => void}
+ */
+export function setIllustrated(element, text = '') {
+  if (element.textContent !== text) element.replaceChildren(...photoIn(text), text);
+  element.toggleAttribute('hidden', text === '');
+}

@@ -72,7 +72,7 @@ async function intercepted(room, options = {}, prepare = () => {}) {
     });
   });
   await enter(page, room);
-  await page.getByText('Here: Ann').waitFor();
+  await page.getByText('Ann online').waitFor();
   return { page, link };
 }
 
@@ -100,7 +100,7 @@ async function behindProxy(context, headers = {}) {
 }
 
 const numbered = (number) => ({ type: 'message', number, id: `${number}`, from: 'Bob', text: `#${number}`, at: 1 });
-const acknowledged = (page) => page.waitForFunction(() => !document.body.innerText.includes('sending'));
+const acknowledged = (page) => page.waitForFunction(() => !document.querySelector('[role=log] [mood=warning]'));
 const texts = '[role=log]:not([hidden]) .text';
 const heard = (page, text) => page.locator(texts).getByText(text, { exact: true }).waitFor();
 const all = (page) => page.locator(texts).allTextContents();
@@ -132,7 +132,7 @@ test('two people at two servers talk, and what they write stays text', async () 
   assert.deepEqual(await all(ann), ['Who has the lake?', ...HOSTILE]);
   assert.deepEqual(await all(bob), await all(ann));
   for (const page of [ann, bob]) {
-    await page.getByText('Here: Ann, Bob').waitFor();
+    for (const name of ['Ann', 'Bob']) await page.getByText(`${name} online`).waitFor();
     assert.equal(await page.title(), 'Photo club chat');
     assert.deepEqual([...trouble(page), ...(await inaccessible(page))], []);
   }
@@ -149,7 +149,7 @@ test('who loses the server comes back to the same list, and nothing is there twi
   for (const page of [ann, bob]) await page.getByText('Reconnecting').waitFor();
   await say(pat, 'meanwhile');
   await say(ann, 'said without a server');
-  await ann.getByText('sending').waitFor();
+  await ann.getByText('pending', { exact: true }).waitFor();
   await start(ONE);
   for (const page of [ann, bob, pat]) await hasOnly(page, 'before', 'meanwhile', 'said without a server');
   await bob.getByText('While you were away').waitFor();
@@ -171,7 +171,7 @@ test('Chromium and Firefox talk, lose their server, and come back to the same li
   const list = (selector) => [...document.querySelectorAll(selector)].map((item) => item.textContent);
   const saysStatus = (words) => document.getElementById('status').textContent.startsWith(words);
   const hasAll = ([selector, count]) =>
-    document.querySelectorAll(selector).length === count && !document.body.innerText.includes('sending');
+    document.querySelectorAll(selector).length === count && !document.querySelector('[role=log] [mood=warning]');
   try {
     await enter(ann, 'peaks');
     await bob.type('[name=name]', 'Bob');
@@ -216,9 +216,56 @@ test('rooms are apart, and say what is new in them', async () => {
   for (const page of [ann, bob]) await enter(page, 'birds');
   await bob.getByRole('button', { name: 'darkroom' }).click();
   await say(ann, 'a wren');
-  await bob.getByRole('button', { name: 'birds (1 new)' }).click();
+  await bob.getByRole('button', { name: 'birds 1 new' }).click();
   assert.deepEqual(await all(bob), ['a wren']);
   await bob.getByRole('button', { name: 'birds', exact: true }).waitFor();
+});
+
+test('only web addresses become links, and markup in a name or a room stays text', async () => {
+  const markup = '<img src=x>';
+  const page = await comeIn(markup, ONE);
+  await enter(page, markup);
+  const links = ['https://example.org/Owl_(bird)?a=1&b=2', 'http://example.org/'];
+  const text = `See ${links[0]}. (${links[1]}) javascript:alert(1) data:text/html,x ftp://example.org http://[ <a href=x>`;
+  await say(page, text);
+  await acknowledged(page);
+  assert.deepEqual(await all(page), [text]);
+  assert.deepEqual(await page.getByRole('log').locator('a').evaluateAll((found) => found.map((a) => a.href)), links);
+  const other = await comeIn('Bob', TWO);
+  await page.getByRole('button', { name: 'Leave' }).click();
+  await other.getByRole('button', { name: `${markup} join` }).click();
+  await other.getByText(`${markup} offline`).waitFor();
+  for (const one of [page, other]) assert.equal(await one.locator('img').count(), 0);
+});
+
+test('leaving reports the pending messages, and a rejoin waits until the server has acknowledged the leave', async () => {
+  const { page, link } = await intercepted('brids');
+  link.dropsDown = true;
+  for (const text of ['first', 'second']) await say(page, text);
+  await page.getByRole('button', { name: 'Leave' }).click();
+  assert.equal(await page.getByRole('alert').textContent(), 'Delivery unknown: first Not sent: second');
+  await enter(page, 'brids');
+  assert.equal(link.sent.at(-1).type, 'leave');
+  link.dropsDown = false;
+  link.inject({ type: 'left' });
+  await hasOnly(page, 'first');
+});
+
+test('the list of rooms survives a restart of the broker, and loses a deleted room', async () => {
+  const page = await comeIn('Ann', ONE);
+  const listed = (room) => page.getByRole('button', { name: `${room} join` });
+  for (const room of ['kept', 'removed']) {
+    await enter(page, room);
+    await say(page, 'hello');
+    await acknowledged(page);
+    await page.getByRole('button', { name: 'Leave' }).click();
+    await listed(room).waitFor();
+  }
+  await stop(BROKER);
+  await start(BROKER);
+  await fetch(`${originOf(BROKER)}/rooms/removed`, { method: 'DELETE' });
+  await listed('removed').waitFor({ state: 'detached' });
+  assert.equal(await listed('kept').count(), 1);
 });
 
 test('old messages are read a page at a time, and a reload forgets nobody', async () => {
@@ -227,7 +274,7 @@ test('old messages are read a page at a time, and a reload forgets nobody', asyn
   const said = Array.from({ length: 70 }, (_, number) => `message ${number + 1}`);
   for (const text of said) await say(ann, text);
   await heard(ann, 'message 70');
-  await ann.waitForFunction(() => !document.body.innerText.includes('sending'));
+  await ann.waitForFunction(() => !document.querySelector('[role=log] [mood=warning]'));
   await ann.reload();
   await heard(ann, 'message 70');
   assert.deepEqual(await all(ann), said.slice(-50));
@@ -269,7 +316,7 @@ test('it can be read in light and dark, on a desk and on a phone', async () => {
     const page = await comeIn('Ann', ONE, { scheme, size });
     await enter(page, 'looks');
     await say(page, `${name}: ${'x'.repeat(200)}`);
-    await page.getByText('Here: Ann').waitFor();
+    await page.getByText('Ann online').waitFor();
     await heard(page, `${name}: ${'x'.repeat(200)}`);
     assert.deepEqual([...trouble(page), ...(await inaccessible(page)), ...(await wider(page))], [], name);
     await shot(page, `chat-${name}`);
@@ -316,7 +363,7 @@ test('a new message runs no more code in a long list than in a short one, and ke
     });
   });
   await enter(page, 'long');
-  await page.getByText('Here: Ann').waitFor();
+  await page.getByText('Ann online').waitFor();
   const log = page.getByRole('log');
   let last = 0;
   /** Returns how many blocks of the page's code ran. */

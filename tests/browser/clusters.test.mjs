@@ -22,7 +22,7 @@ for (const { system, program, key } of SYSTEMS) {
       const page = await browser.page({ at: nodes.originOf(node), ...options });
       await page.goto('/');
       await leaderOn(page).waitFor();
-      await page.getByText('3 of 3 nodes are responding').waitFor();
+      await page.getByText('All 3 nodes respond').waitFor();
       return page;
     }
 
@@ -66,7 +66,7 @@ for (const { system, program, key } of SYSTEMS) {
       const leader = Number(name.match(/\d/)[0]) - 1;
       const own = await visit(leader);
       await nodes.stop(leader);
-      await own.getByText(`This page came from ${name}, which is not responding. 2 of 3`).waitFor();
+      await own.getByText(`${name} is not responding, but`).waitFor();
       await own.locator('.lab-member', { hasText: `${name} not responding` }).waitFor();
       const next = await leaderOn(own).locator('.lab-title').textContent();
       await own.getByLabel('Send to').selectOption({ label: next });
@@ -94,6 +94,8 @@ for (const { system, program, key } of SYSTEMS) {
     await other.getByRole('row', { name: key }).waitFor();
     await nodes.stop(leader);
     await leaderOn(other).filter({ hasNotText: name }).waitFor();
+    await other.getByText('This page cannot poll every node.').waitFor();
+    assert.equal(await other.locator('#bar a, #chapter:visible').count(), 0);
     await shot(other, `${system}-live-alone`);
     assert.deepEqual(trouble(other), []);
   });

@@ -31,3 +31,19 @@ test('a linearization point moves by mouse and keyboard, and lib/check judges it
   await figure.getByText('The history is linearizable').waitFor();
   assert.equal(page.url(), url);
 });
+
+test('a chart marks the fault, and gives the recorded values by mouse and keyboard [short]', async () => {
+  const { requests, p99 } = JSON.parse(readFileSync('tools/traffic/recorded.json', 'utf8')).slow;
+  const page = await site.chromium.page();
+  await page.goto(`${site.root}running-a-service.html`);
+  const figure = page.locator('lab-figure[name=slow-node]');
+  await figure.scrollIntoViewIfNeeded();
+  await figure.getByRole('button', { name: 'p99' }).click();
+  const chart = figure.getByRole('slider');
+  await chart.getByText('a link becomes slow').waitFor();
+  await chart.hover({ position: { x: 42, y: 200 } });
+  await chart.getByText(`all nodes: ${requests.consensus[0]}`).waitFor();
+  for (let step = 0; step < 7; step++) await chart.press('ArrowRight');
+  const values = `^14 s. Requests.*: ${requests.consensus[7]}. Errors.*: 0. Latency.*: ${p99.consensus[7]}$`;
+  assert.match(await chart.getAttribute('aria-valuetext'), new RegExp(values));
+});

@@ -3,15 +3,18 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createServer } from 'node:net';
 
-/** Below those that the system hands out by itself. */
-async function freePort() {
-  const port = 10000 + Math.floor(Math.random() * 22000);
+function isFree(port) {
   const probe = createServer();
-  const isFree = await new Promise((resolve) => {
-    probe.once('error', () => resolve(false)).listen(port, '127.0.0.1', () => resolve(true));
+  return new Promise((resolve) => {
+    probe.once('error', () => resolve(false)).listen(port, '127.0.0.1', () => probe.close(() => resolve(true)));
   });
-  probe.close();
-  return isFree ? port : freePort();
+}
+
+/** The first of `count` free ports, below those that the system hands out by itself. */
+export async function freePort(count = 1) {
+  const port = 10000 + Math.floor(Math.random() * 22000);
+  const free = await Promise.all(Array.from({ length: count }, (_, offset) => isFree(port + offset)));
+  return free.every(Boolean) ? port : freePort(count);
 }
 
 /** Three nodes of `program`, counted from 0 and not started yet. Their data goes below `folder`. */

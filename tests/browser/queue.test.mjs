@@ -56,7 +56,7 @@ async function makeDeadLetter(queue, payload) {
 async function visit(options) {
   const page = await browser.page(options);
   await page.goto('/');
-  await page.getByText('Live: updated twice a second.').waitFor();
+  await page.getByText('The broker is running').waitFor();
   return page;
 }
 
@@ -79,6 +79,8 @@ after(async () => {
 test('a page without a queue says how to make one', async () => {
   const page = await visit();
   assert.match(await page.locator('#no-queues').innerText(), /curl http:\/\/127/);
+  await page.getByRole('button', { name: 'Add a photo' }).click();
+  await thing(page, 'demo', 'Pending', 'owl1.jpg');
   assert.deepEqual([...trouble(page), ...(await inaccessible(page))], []);
 });
 
@@ -93,7 +95,7 @@ test('a photo is followed from the queue to a worker and on', async () => {
   await ack('flow', task);
   await thing(page, 'flow', 'Completed', 'wren.jpg');
   await count(page, 'flow', 'Completed', 1);
-  await section(page, 'flow').getByText('None so far. Kill a worker').waitFor();
+  await section(page, 'flow').getByText('None so far.').waitFor();
   await ask('POST', '/queues/flow/tasks', { payload: 2, delay_ms: 60000 });
   await thing(page, 'flow', 'Pending', /^task \d+ in (60|59|58) s$/);
   assert.deepEqual(trouble(page), []);
@@ -131,7 +133,7 @@ test("a silent worker's photo goes to another, and the page tells how", async ()
   const events = section(page, 'lost').locator('lab-events li > span');
   await events.filter({ hasText: 'ann reported on' }).waitFor();
   const told = await events.allInnerTexts();
-  assert.deepEqual(told, [
+  assert.deepEqual(told.toReversed(), [
     `ann reported on ${photo} after its lease had expired, and was rejected.`,
     `bob completed ${photo}.`,
     `bob leased ${photo}: attempt 2.`,
@@ -180,7 +182,7 @@ test('nothing flickers while nothing happens', async () => {
   const page = await visit();
   await count(page, 'calm', 'Pending', 1);
   await page.waitForTimeout(6000); // until the rates of the last seconds are 0
-  const changes = await section(page, 'calm').evaluate(async (element) => {
+  const changes = await section(page, 'calm').locator('lab-picture').evaluate(async (element) => {
     const seen = [];
     const observer = new MutationObserver((records) => seen.push(...records.map(({ target }) => target.outerHTML)));
     observer.observe(element, { subtree: true, childList: true, attributes: true, characterData: true });
@@ -238,7 +240,7 @@ test('a press without an answer is told as unknown, a refused one with its reaso
   );
   await press();
   await page.getByText("The broker rejected that: the broker's disk is full.").waitFor();
-  assert.match(await page.locator('#status').innerText(), /^Live/);
+  assert.match(await page.locator('#status').innerText(), /The broker is running/);
 });
 
 test('a hidden page asks nothing, and goes on when it is seen', async () => {
@@ -287,9 +289,9 @@ test('it can be read in light and dark, on a desk and on a phone', async () => {
 test('a broker that is gone is told of, and found again', async () => {
   const page = await visit();
   await stop();
-  await page.getByText(/The broker is not responding. Its last response was at .*Retrying/).waitFor();
+  await page.getByText(/The broker is not responding.*its last response, from .*Retrying/).waitFor();
   await start(Number(new URL(browser.origin).port));
-  await page.getByText('Live: updated twice a second.').waitFor();
+  await page.getByText('The broker is running').waitFor();
   await ask('POST', '/queues/again/tasks', { payload: 1 });
   await count(page, 'again', 'Pending', 1);
 });

@@ -1,4 +1,5 @@
 // A figure is a pure function from a few numbers to a picture, so one definition gives the live figure and its still.
+import type { ChartState } from "../../lib/page/plot.js";
 
 export type State<Key extends string = string> = Record<Key, number>;
 
@@ -30,6 +31,8 @@ export interface Figure<Key extends string = string> {
   /** The state after the reader has changed `key`, if that affects the other numbers. */
   adjust?(state: State<Key>, key: Key): State<Key>;
   draw(state: State<Key>): string[];
+  /** If given, the live figure is this interactive chart, and `draw` gives only its still. */
+  chart?(state: State<Key>): ChartState;
   /** What the picture shows now, in a sentence or two. */
   caption(state: State<Key>): string | Promise<string>;
 }

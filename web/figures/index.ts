@@ -1,4 +1,5 @@
 // <lab-figure name="hash-ring">: replaces the still in the page with the live figure and its controls.
+import { Chart } from "../../lib/page/chart.js";
 import { element } from "../editor/dom.ts";
 import { NotBuilt } from "../engine/assets.ts";
 import { FIGURES } from "./catalog.ts";
@@ -9,7 +10,7 @@ const RETRY_MS = 2000;
 class LabFigure extends HTMLElement {
   #figure!: Figure;
   #state!: State;
-  #picture = element("div", {});
+  #picture!: HTMLElement;
   #overlay = element("div", {});
   #controls = element("div", { className: "fig-controls" });
   #caption = element("p", { className: "fig-caption", role: "status" });
@@ -20,6 +21,7 @@ class LabFigure extends HTMLElement {
     if (this.#figure) return; // the theme may move a figure within the page
     this.#figure = FIGURES[this.getAttribute("name") ?? ""];
     this.#state = this.#figure.initial;
+    this.#picture = this.#figure.chart ? new Chart() : element("div", {});
     const stage = element("div", { className: "fig-stage" }, this.#picture, this.#overlay);
     this.replaceChildren(stage, this.#controls, this.#caption);
     // mdBook turns the page on the arrow keys.
@@ -35,7 +37,8 @@ class LabFigure extends HTMLElement {
 
   async #render(): Promise<void> {
     const state = this.#state;
-    this.#picture.innerHTML = svgOf(this.#figure, state);
+    if (this.#picture instanceof Chart) this.#picture.state = this.#figure.chart?.(state);
+    else this.#picture.innerHTML = svgOf(this.#figure, state);
     this.#showControls(this.#figure.controls(state));
     await this.#showCaption(state);
   }

@@ -9,6 +9,7 @@ lab_embed(chat_http page/client.js files.hpp chat::client_js)
 lab_embed(chat_http page/talk.js files.hpp chat::talk_js)
 lab_embed(chat_http page/connection.js files.hpp chat::connection_js)
 lab_embed(chat_http page/messages.js files.hpp chat::messages_js)
+lab_embed(chat_http page/sidebar.js files.hpp chat::sidebar_js)
 
 lab_program(chat_node SOURCES node.cpp LINKS chat_http chat_child)
 set_target_properties(chat_node PROPERTIES OUTPUT_NAME node)

@@ -12,6 +12,7 @@ std::string_view client_js();
 std::string_view talk_js();
 std::string_view connection_js();
 std::string_view messages_js();
+std::string_view sidebar_js();
 std::string_view openapi_yaml();
 std::string_view asyncapi_yaml();
 

@@ -45,6 +45,7 @@ Asking show_page(const Places&, const HttpRequest& request) {
   if (path == "/talk.js") return std::unexpected(page::file(path, talk_js()));
   if (path == "/connection.js") return std::unexpected(page::file(path, connection_js()));
   if (path == "/messages.js") return std::unexpected(page::file(path, messages_js()));
+  if (path == "/sidebar.js") return std::unexpected(page::file(path, sidebar_js()));
   return std::unexpected(page::file("client.html", client_html()));
 }
 
@@ -146,8 +147,8 @@ bool names(std::string_view list, std::string_view wanted) {
 }  // namespace
 
 Api::Api(bool is_broker, Kind kind) : is_broker_(is_broker) {
-  for (const char* file :
-       {"/", "/client.css", "/client.js", "/talk.js", "/connection.js", "/messages.js"}) {
+  for (const char* file : {"/", "/client.css", "/client.js", "/talk.js", "/connection.js",
+                           "/messages.js", "/sidebar.js"}) {
     routes_.add("GET", file, show_page);
   }
   routes_.add("GET", "/page/{file}", show_part);

@@ -168,7 +168,7 @@ paths:
       summary: Part of the chat page
       responses:
         "200":
-          description: Rooms, members and forms.
+          description: The main script.
           content: {text/javascript: {schema: {type: string}}}
         "400": {$ref: "#/components/responses/BadRequest"}
         "405": {$ref: "#/components/responses/OtherMethod"}
@@ -202,6 +202,17 @@ paths:
       responses:
         "200":
           description: The message list.
+          content: {text/javascript: {schema: {type: string}}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "405": {$ref: "#/components/responses/OtherMethod"}
+
+  /sidebar.js:
+    get:
+      operationId: page_sidebar
+      summary: Part of the chat page
+      responses:
+        "200":
+          description: The lists of rooms and members.
           content: {text/javascript: {schema: {type: string}}}
         "400": {$ref: "#/components/responses/BadRequest"}
         "405": {$ref: "#/components/responses/OtherMethod"}

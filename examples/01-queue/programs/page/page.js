@@ -1,21 +1,23 @@
 // Asks the broker twice a second what it holds, and has it drawn.
+import './page/chart.js';
 import './page/events.js';
 import './page/picture.js';
 import './page/table.js';
+import { byId, poll, showExperiments, showHeadline, startFrame } from './page/frame.js';
 import { keep, setText } from './page/part.js';
-import { eventsOf, pictureOf, queuesOf, tableOf } from './view.js';
+import { chartOf, eventsOf, HISTORY_MS, headlineOf, pictureOf, queuesOf, ratesOf, sampleOf, tableOf } from './view.js';
 
 /** @import { Part } from './page/part.js' */
 /** @import { Press } from './page/table.js' */
-/** @import { Queue, State, Task } from './view.js' */
+/** @import { Queue, Sample, State, Task } from './view.js' */
 
 const PERIOD_MS = 500;
-const RATE_OVER_MS = 5000;
 const MOST_QUEUES = 20;
 const MOST_DEAD = 20; // of a queue
 const RESULT_STAYS_MS = 20_000;
-
-const byId = (/** @type {string} */ id) => /** @type {HTMLElement} */ (document.getElementById(id));
+const SUBJECTS = ['owl', 'fox', 'lake', 'heron', 'peak', 'koi', 'sunset', 'elk'];
+/** No worker can make a thumbnail without a width. */
+const POISON = { payload: { photo: 'poison.jpg' }, max_attempts: 3 };
 
 // ---- Asking -------------------------------------------------------------------------------------
 
@@ -25,9 +27,10 @@ class Refused extends Error {}
 /**
  * @param {string} path
  * @param {string} [method]
+ * @param {object} [json]
  */
-async function ask(path, method = 'GET') {
-  const response = await fetch(path, { method, signal: AbortSignal.timeout(5000) });
+async function ask(path, method = 'GET', json) {
+  const response = await fetch(path, { method, body: JSON.stringify(json), signal: AbortSignal.timeout(5000) });
   if (response.ok) return response.status === 204 ? null : response.json();
   const problem = await response.json();
   throw new Refused(problem.detail);
@@ -49,6 +52,7 @@ async function look() {
   );
   return () => {
     if (mine !== latest) return;
+    showHeadline(headlineOf(state, all));
     show(state, queues.map((queue, index) => ({ queue, dead: dead[index].tasks })), all.length - queues.length);
   };
 }
@@ -62,32 +66,21 @@ async function refresh() {
   try {
     showIt = await look();
   } catch (error) {
-    const heard = lastHeard ? ` Its last response was at ${lastHeard.toLocaleTimeString('en-GB')}.` : '';
-    const wrong = error instanceof Refused ? `reports: ${error.message}.` : 'is not responding.';
-    report(`The broker ${wrong}${heard} Retrying…`, true);
-    return;
+    return showOutage(error);
   }
   lastHeard = new Date();
-  report('Live: updated twice a second.', false);
+  document.body.classList.remove('silent-broker');
   showIt();
 }
 
-/**
- * @param {string} words
- * @param {boolean} isSilent
- */
-function report(words, isSilent) {
-  setText(byId('status'), words);
-  byId('status').classList.toggle('silent', isSilent);
-  document.body.classList.toggle('silent-broker', isSilent);
-}
-
-async function turn() {
-  try {
-    if (!document.hidden) await refresh();
-  } finally {
-    setTimeout(turn, PERIOD_MS);
-  }
+/** @param {unknown} error */
+function showOutage(error) {
+  const silence = 'is not responding, so no task can be added or handed to a worker';
+  const age = lastHeard ? `The picture shows its last response, from ${lastHeard.toLocaleTimeString('en-GB')}. ` : '';
+  const text = `The broker ${error instanceof Refused ? `reports: ${error.message.replace(/\.$/, '')}` : silence}.`;
+  showHeadline({ mood: 'bad', text, detail: `${age}Retrying…` });
+  document.body.classList.add('silent-broker');
+  for (const section of byId('queues').children) record(section, { at: performance.now(), faults: ['broker silent'] });
 }
 
 // ---- Showing ------------------------------------------------------------------------------------
@@ -102,7 +95,8 @@ function show(state, shown, others) {
   setText(byId('more-queues'), others > 0 ? `And ${others} more: /queues lists all.` : '');
   keep(byId('queues'), shown, ({ queue }) => queue.queue, makeQueue, (section, { queue, dead }) => {
     const part = (/** @type {string} */ name) => /** @type {Part} */ (section.querySelector(name));
-    part('lab-picture').state = pictureOf(state, queue, dead, ratesOf(queue, state.now_ms));
+    const samples = record(section, sampleOf(state, queue, performance.now()));
+    part('lab-picture').state = pictureOf(state, queue, dead, ratesOf(samples));
     part('lab-events').state = eventsOf(state, queue.queue);
     const table = part('lab-table');
     table.state = tableOf(queue, dead);
@@ -118,30 +112,37 @@ function makeQueue({ queue: { queue } }) {
   section.addEventListener('lab-press', (event) => {
     press(queue, /** @type {CustomEvent<Press>} */ (event).detail);
   });
+  handleAdding(section, queue);
   return section;
 }
 
-/** @type {Map<string, {at: number, entered: number, completed: number}[]>} */
-const samples = new Map(); // of each queue, the last seconds
+/** @type {WeakMap<Element, Sample[]>} by the section of a queue */
+const histories = new WeakMap();
 
-/**
- * @param {Queue} queue
- * @param {number} now
- */
-function ratesOf({ queue, pending, processing = 0, completed = 0, failed = 0, dropped = 0 }, now) {
-  if (pending === undefined) return {};
-  const sample = { at: now, entered: pending + processing + completed + failed + dropped, completed };
-  const recent = (samples.get(queue) ?? []).filter(({ at }) => now - at <= RATE_OVER_MS);
-  samples.set(queue, [...recent, sample]);
-  const first = recent[0] ?? sample;
-  const rate = (/** @type {'entered' | 'completed'} */ what) => {
-    const perSecond = ((sample[what] - first[what]) * 1000) / Math.max(1, now - first.at);
-    return `${Math.max(0, perSecond).toFixed(1)} per second`;
-  };
-  return { in: rate('entered'), out: rate('completed') };
+/** @type {(section: Element, sample: Sample) => Sample[]} adds the sample to a queue's chart */
+function record(section, sample) {
+  const samples = [...(histories.get(section) ?? []).filter(({ at }) => sample.at - at <= HISTORY_MS), sample];
+  histories.set(section, samples);
+  /** @type {Part} */ (section.querySelector('lab-chart')).state = chartOf(samples, sample.at);
+  return samples;
 }
 
 // ---- Doing --------------------------------------------------------------------------------------
+
+let added = 0;
+const nextPhoto = () => ({ payload: { photo: `${SUBJECTS[added++ % SUBJECTS.length]}${added}.jpg`, width: 320 } });
+
+/** @type {(parent: Element, queue: string) => void} */
+function handleAdding(parent, queue) {
+  for (const button of parent.querySelectorAll('button')) {
+    button.onclick = () => {
+      const tasks = button.value === 'poison' ? [POISON] : Array.from({ length: Number(button.value) }, nextPhoto);
+      const what = tasks.length === 1 ? tasks[0].payload.photo : `${tasks.length} photos`;
+      const enqueue = () => ask(`${queuePath(queue)}/tasks`, 'POST', { tasks });
+      tryTo(enqueue, `${what} may or may not have been added`, `Added ${what}.`);
+    };
+  }
+}
 
 const busy = new Set(); // tasks: until the answer is there a second press would only be refused
 
@@ -154,10 +155,11 @@ async function press(queue, { row: id, action, sure }) {
   if (busy.has(id)) return;
   busy.add(id);
   const path = `${queuePath(queue)}/dead/${id}`;
+  const doubt = `task ${id} may or may not have changed`;
   const did =
     action === 'retry'
-      ? await tryTo(() => ask(`${path}/retry`, 'POST'), id, `Task ${id} is pending again, with its attempts reset.`)
-      : await tryTo(() => ask(path, 'DELETE'), id, `Task ${id} is dropped.`);
+      ? await tryTo(() => ask(`${path}/retry`, 'POST'), doubt, `Task ${id} is pending again, with its attempts reset.`)
+      : await tryTo(() => ask(path, 'DELETE'), doubt, `Task ${id} is dropped.`);
   if (did) await refresh(); // takes its row away
   busy.delete(id);
 }
@@ -165,17 +167,17 @@ async function press(queue, { row: id, action, sure }) {
 /**
  * Says what came of it; true when it was done.
  * @param {() => Promise<unknown>} what
- * @param {string} id
+ * @param {string} doubt
  * @param {string} done
  */
-async function tryTo(what, id, done) {
+async function tryTo(what, doubt, done) {
   try {
     await what();
     tell(done);
     return true;
   } catch (error) {
     if (error instanceof Refused) tell(`The broker rejected that: ${error.message}.`);
-    else tell(`No response, so task ${id} may or may not have changed. Check the list.`);
+    else tell(`No response, so ${doubt}. Check the list.`);
     return false;
   }
 }
@@ -191,4 +193,23 @@ function tell(result) {
 }
 
 byId('origin').textContent = new URL('.', location.href).href.slice(0, -1);
-turn();
+handleAdding(byId('no-queues'), 'demo');
+startFrame();
+showExperiments([
+  {
+    title: 'Kill a worker',
+    text: 'Kill worker-1 while it holds a photo, and watch its lease run out. Which worker finishes the photo?',
+    steps: [['kill', 'worker-1'], ['restart', 'worker-1']],
+  },
+  {
+    title: 'Freeze a worker',
+    text: 'Freeze worker-2 while it holds a photo, and wake it after its lease has expired. Is its result accepted?',
+    steps: [['pause', 'worker-2'], ['resume', 'worker-2']],
+  },
+  {
+    title: 'Kill the broker',
+    text: 'Add 20 photos, and kill the broker while they are pending. Are they still there when it returns?',
+    steps: [['kill', 'broker'], ['restart', 'broker']],
+  },
+]);
+poll(PERIOD_MS, refresh);

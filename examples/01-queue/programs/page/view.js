@@ -1,9 +1,12 @@
 // What the broker says of a queue at GET /state, as states of the page's parts.
+import { subjectOf } from './page/part.js';
 
 /** @import { Happening, EventsState } from './page/events.js' */
+/** @import { Headline } from './page/frame.js' */
 /** @import { Link } from './page/links.js' */
 /** @import { NodeState, Thing } from './page/node.js' */
 /** @import { PictureState } from './page/picture.js' */
+/** @import { ChartState } from './page/plot.js' */
 /** @import { TableState } from './page/table.js' */
 
 /**
@@ -55,7 +58,8 @@
 const MOST_PENDING = 5; // shown one by one
 const MOST_WORKERS = 12;
 const MOST_THINGS = 2; // in each of the other places
-const MOST_INCIDENTS = 8;
+const MOST_INCIDENTS = 30;
+const MAX_NAMED = 3; // workers in the headline
 const MOST_NAME = 40; // characters
 const GONE_AFTER_MS = 3000; // a worker that holds nothing and asks for nothing
 const FORGOTTEN_AFTER_MS = 60_000;
@@ -114,7 +118,7 @@ export function queuesOf({ queues, workers }) {
  * @returns {PictureState}
  */
 export function pictureOf(state, queue, dead, rates) {
-  const workers = workersOf(state, queue.queue);
+  const workers = workersOf(state, queue.queue).slice(0, MOST_WORKERS);
   return {
     label: `How tasks go through the queue ${queue.queue}`,
     columns: [
@@ -236,7 +240,6 @@ function workersOf(state, queue) {
   }
   return [...names]
     .sort(new Intl.Collator('en', { numeric: true }).compare)
-    .slice(0, MOST_WORKERS)
     .map((name) => {
       const theirs = held.filter(({ worker }) => worker === name);
       return theirs.length > 0
@@ -290,6 +293,98 @@ function heldThing(task, id) {
   return task.attempt > 1 ? { ...thing, note: `attempt ${task.attempt}`, mood: 'warning' } : thing;
 }
 
+/** @type {(state: State, queue: string) => string[]} */
+const silentWorkers = (state, queue) => workersOf(state, queue).flatMap(({ title, mood }) => (mood ? [title] : []));
+
+// ---- The headline -------------------------------------------------------------------------------
+
+/** @type {(state: State, queues: Queue[]) => Headline} */
+export function headlineOf(state, queues) {
+  if (queues.length === 0) return { mood: 'good', text: 'The broker is running. Its first task will create a queue.' };
+  const activeIn = (/** @type {Queue} */ { queue }) => workersOf(state, queue).filter(({ mood }) => !mood);
+  const active = new Set(queues.flatMap(activeIn).map(({ title }) => title)).size;
+  const silent = [...new Set(queues.flatMap(({ queue }) => silentWorkers(state, queue)))];
+  const dead = queues.reduce((sum, { failed = 0 }) => sum + failed, 0);
+  const letters = dead === 1 ? '1 task is a dead letter' : `${count(dead)} tasks are dead letters`;
+  const detail = dead > 0 ? `${letters}, because every attempt failed.` : 'Live: updated twice a second.';
+  const stalled = queues.find((queue) => queue.pending && activeIn(queue).length === 0);
+  if (stalled) {
+    const text = `No worker is taking tasks from ${stalled.queue}, so its tasks wait. The broker is running.`;
+    return { mood: 'bad', text, detail };
+  }
+  const workers = active > 1 ? `${active} workers are` : `${active || 'no'} worker is`;
+  if (silent.length > 0) {
+    const who = silent.length > MAX_NAMED ? `${silent.length} workers are` : subjectOf(silent);
+    return { mood: 'warning', text: `${who} silent. The broker is running, and ${workers} taking tasks.`, detail };
+  }
+  return { mood: dead > 0 ? 'warning' : 'good', text: `The broker is running, and ${workers} taking tasks.`, detail };
+}
+
+// ---- The last minute ----------------------------------------------------------------------------
+
+/**
+ * @typedef {object} Sample a queue at one moment; it has no numbers if the broker did not respond
+ * @property {number} at in milliseconds
+ * @property {string[]} faults
+ * @property {number} [pending]
+ * @property {number} [entered] since the queue was created
+ * @property {number} [completed]
+ */
+
+const CHART_S = 60;
+const RATE_OVER_MS = 5000;
+const MAX_SAMPLE_AGE_MS = 3000; // a hidden page takes no samples
+export const HISTORY_MS = 1000 * CHART_S + RATE_OVER_MS;
+
+/** @type {(state: State, queue: Queue, at: number) => Sample} */
+export function sampleOf(state, { queue, pending, processing = 0, completed = 0, failed = 0, dropped = 0 }, at) {
+  const faults = silentWorkers(state, queue).map((name) => `${name} silent`);
+  if (pending === undefined) return { at, faults };
+  return { at, faults, pending, completed, entered: pending + processing + completed + failed + dropped };
+}
+
+/** @type {(samples: Sample[], last: Sample | undefined, what: 'entered' | 'completed') => number | null} */
+function rateAt(samples, last, what) {
+  if (last?.[what] === undefined) return null;
+  const first = samples.find((one) => one[what] !== undefined && last.at - one.at <= RATE_OVER_MS);
+  if (first?.[what] === undefined || last.at - first.at < 1000) return null;
+  return Math.max(0, (1000 * (last[what] - first[what])) / (last.at - first.at));
+}
+
+/** @param {Sample[]} samples */
+export function ratesOf(samples) {
+  const words = (/** @type {'entered' | 'completed'} */ what) =>
+    rateAt(samples, samples.at(-1), what)?.toFixed(1).concat(' per second');
+  return { in: words('entered'), out: words('completed') };
+}
+
+/** @type {(samples: Sample[], now: number) => ChartState} */
+export function chartOf(samples, now) {
+  const ages = Array.from({ length: CHART_S + 1 }, (_, index) => CHART_S - index);
+  const end = 1000 * Math.ceil(now / 1000); // so that a point keeps its value while it moves left
+  const points = ages
+    .map((age) => end - 1000 * age)
+    .map((time) => samples.findLast(({ at }) => at <= time && time - at < MAX_SAMPLE_AGE_MS));
+  const marks = samples.slice(1).flatMap(({ at, faults }, before) => {
+    const text = faults.find((fault) => !samples[before].faults.includes(fault));
+    return text ? [{ at: CHART_S - (end - at) / 1000, text }] : [];
+  });
+  const rates = (/** @type {'entered' | 'completed'} */ what) => points.map((one) => rateAt(samples, one, what));
+  return {
+    label: 'Depth and throughput in the last minute',
+    times: ages.map((age) => (age === 0 ? 'now' : `${age} s ago`)),
+    tickEvery: 20,
+    marks: marks.filter(({ at }) => at >= 0),
+    graphs: [
+      { title: 'Depth, in tasks', lines: [{ name: 'pending', values: points.map((one) => one?.pending ?? null) }] },
+      {
+        title: 'Throughput, in tasks per second',
+        lines: [{ name: 'completed', values: rates('completed') }, { name: 'arriving', values: rates('entered') }],
+      },
+    ],
+  };
+}
+
 // ---- What went wrong ----------------------------------------------------------------------------
 
 /**
@@ -300,8 +395,8 @@ function heldThing(task, id) {
 export function eventsOf({ incidents }, queue) {
   const here = incidents.filter(({ task }) => task.queue === queue).slice(-MOST_INCIDENTS).reverse();
   return {
-    title: 'Failures and retries',
-    none: 'None so far. Kill a worker, and see what happens to its task.',
+    title: 'Failures and retries, oldest first',
+    none: 'None so far. Add a poison photo, or kill a worker with the command below.',
     events: here.map(happeningOf),
   };
 }

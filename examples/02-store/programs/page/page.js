@@ -7,4 +7,26 @@ runDashboard({
   read: readReport,
   show: replicasOf,
   request: (method, form) => ({ method, query: `?level=${form.get('level')}` }),
+  consequences: {
+    needsMajority: 'quorum reads and writes',
+    withoutMajority: 'Reads at level one still work, but may be stale. Writes at level one need only a leader.',
+    withoutAll: 'Requests at level all fail.',
+  },
+  experiments: (leader, down) => [
+    {
+      title: 'Kill the leader',
+      text: 'Which node takes over? Write a new value, then bring the old leader back and watch its replica catch up.',
+      steps: [['kill', leader], ['restart', ...down]],
+    },
+    {
+      title: 'Freeze one replica',
+      text: 'Write at level quorum, then at level all. The second write times out. Was it stored anyway?',
+      steps: [['pause', 'store-2'], ['resume', 'store-2']],
+    },
+    {
+      title: 'Lose the majority',
+      text: 'Read from store-1 at each level. Which level still gets an answer, and can you trust that answer?',
+      steps: [['kill', 'store-2', 'store-3'], ['restart', 'store-2', 'store-3']],
+    },
+  ],
 });

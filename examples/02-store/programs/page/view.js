@@ -13,6 +13,7 @@ import { replicaChips, UNKNOWN } from './page/replicas.js';
  * @property {Report['role']} role
  * @property {number} epoch
  * @property {number} [leader]
+ * @property {boolean} hears_majority
  * @property {{id: number, heard: boolean}[]} members
  *
  * @typedef {{key: string, version: string, deleted: boolean, others: {id: number, version: string}[]}} Copy
@@ -42,10 +43,11 @@ async function readReplica(get, copy) {
 
 /** @type {(get: Get, previous?: StoreReport) => Promise<StoreReport>} */
 export async function readReport(get, previous) {
-  /** @type {[Cluster, Copies]} */
-  const [{ id, role, epoch, leader, members }, { copies, more }] = await Promise.all([
+  /** @type {[Cluster, Copies, Pick<Report, 'events'>]} */
+  const [{ id, role, epoch, leader, members, hears_majority }, { copies, more }, { events }] = await Promise.all([
     get('cluster').then((response) => response.json()),
     get('copies').then((response) => response.json()),
+    get('events').then((response) => response.json()),
   ]);
   const replicas = await Promise.all(
     copies.slice(0, MAX_KEYS).map((copy) => {
@@ -57,8 +59,12 @@ export async function readReport(get, previous) {
     id,
     role,
     leader,
+    events,
+    term: epoch,
     note: `epoch ${epoch}`,
     members: members.map((member) => member.id),
+    voters: members.map((member) => member.id),
+    hasMajority: hears_majority,
     reaches: new Map(members.map((member) => [member.id, member.heard])),
     replicas: new Map(replicas.map((replica) => [replica.key, replica])),
     hasMore: more || copies.length > MAX_KEYS,

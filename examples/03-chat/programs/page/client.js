@@ -1,59 +1,100 @@
-// The page: rooms, members and forms. talk.js speaks the protocol, and messages.js displays a room's messages.
-import { element, MessageList } from './messages.js';
+// The page's state and forms. talk.js speaks the protocol; messages.js and sidebar.js display what it reports.
+import { MessageList } from './messages.js';
+import { byId as $, showExperiments, showHeadline, startFrame } from './page/frame.js';
+import { subjectOf } from './page/part.js';
+import { Members, showRooms, showSecondUser, watchSurroundings } from './sidebar.js';
 import { bytesOf, Talk } from './talk.js';
 
 const MAX_NAME_BYTES = 64;
-const $ = (id) => document.getElementById(id);
 
 let talk;
 let current; // the name of the room that is shown
 const views = new Map(); // by room name
+const known = { isConnected: undefined, cause: '', server: undefined, others: [], rooms: [] };
+
+// ---- Around the messages ------------------------------------------------------------------------
+
+function headline() {
+  const { isConnected, cause, server = 'your server', others } = known;
+  const you = `You are ${talk.name}.`;
+  if (isConnected === undefined) return { mood: 'warning', text: 'Connecting…' };
+  if (!isConnected) {
+    const up = others.filter(({ isUp }) => isUp).map(({ name }) => name);
+    const text = `Reconnecting to ${server}: you receive nothing, and your messages stay pending.`;
+    return { mood: 'bad', text, detail: `${cause} ${up.length > 0 ? `${subjectOf(up)} still running.` : ''}` };
+  }
+  if (cause) return { mood: 'bad', text: `You are connected to ${server}, but new messages must wait.`, detail: cause };
+  const down = others.filter(({ isUp }) => !isUp).map(({ name }) => name);
+  if (down.length === 0) return { mood: 'good', text: `${you} Your server is connected.` };
+  return { mood: 'warning', text: `${subjectOf(down)} not responding, but you can chat on ${server}.`, detail: you };
+}
+
+function experiments() {
+  const [own, other] = [known.server ?? 'chat-1', known.others[0]?.name ?? 'chat-2'];
+  return [
+    {
+      title: 'Kill your server',
+      text: 'Keep writing as both users. In which order do the messages appear afterward?',
+      steps: [['kill', own], ['restart', own]],
+    },
+    {
+      title: 'Freeze the other server',
+      text: 'How long does the other user still appear to be online?',
+      steps: [['pause', other], ['resume', other]],
+    },
+    {
+      title: 'Kill the broker',
+      text: 'Send a message. Why does it stay pending, although your server is running?',
+      steps: [['kill', 'chat-broker'], ['restart', 'chat-broker']],
+    },
+  ];
+}
+
+function draw() {
+  showHeadline(headline());
+  showExperiments(experiments());
+  showRooms(views, known.rooms, current, (name) => {
+    page.error('');
+    showRoom(name);
+  });
+  (views.get(current)?.members ?? new Members()).show(known.isConnected && !known.cause);
+  showSecondUser(known.others, talk.name, current);
+  const server = known.server ? `${known.server} (${location.host})` : location.host;
+  setText($('server'), `Your server is ${server}. # is a message's sequence number in this room.`);
+  setText($('room-name'), current ?? 'Join a room');
+  $('leave').hidden = !current;
+}
+
+function update(changes) {
+  if (Object.entries(changes).every(([key, value]) => known[key] === value)) return;
+  Object.assign(known, changes);
+  draw();
+}
 
 /** Leaves equal text alone, which a screen reader would announce again. */
 function setText(node, text) {
   if (node.textContent !== text) node.textContent = text;
 }
 
-// ---- Rooms and members --------------------------------------------------------------------------
+// ---- Rooms --------------------------------------------------------------------------------------
 
 function addRoom(name, pending = []) {
   const list = new MessageList(name, talk.name, () => loadOlder(name, list));
-  const badge = element('span');
-  const button = element('button', {}, element('bdi', {}, name), badge);
-  button.onclick = () => {
-    page.error('');
-    showRoom(name);
-  };
-  const tab = element('li', {}, button);
   $('messages').append(list.element);
-  $('rooms').append(tab);
-  views.set(name, { list, badge, button, tab, unread: 0, presence: { people: [], others: 0 } });
+  views.set(name, { list, unread: 0, members: new Members() });
   talk.enter(name, pending);
 }
 
+/** Without a name, the user has left every room. */
 function showRoom(name) {
-  if (!views.has(name)) addRoom(name);
+  if (name && !views.has(name)) addRoom(name);
   current = name;
-  for (const [other, { list, button }] of views) {
-    list.element.hidden = other !== name;
-    button.setAttribute('aria-current', other === name);
-  }
-  const view = views.get(name);
-  view.tab.scrollIntoView({ block: 'nearest' });
-  setUnread(view, 0);
-  showMembers(view.presence);
+  for (const [other, { list }] of views) list.element.hidden = other !== name;
+  if (name) views.get(name).unread = 0;
+  draw();
+  $('rooms').querySelector('[aria-current=true]')?.scrollIntoView({ block: 'nearest' });
   page.save();
-  $('say').elements.text.focus();
-}
-
-function setUnread(view, count) {
-  view.unread = count;
-  setText(view.badge, count > 0 ? ` (${count} new)` : '');
-}
-
-function showMembers({ people, others }) {
-  const names = people.flatMap((name, place) => [place > 0 ? ', ' : 'Here: ', element('bdi', {}, name)]);
-  $('people').replaceChildren(...names, others > 0 ? ` and ${others} others` : '');
+  $(name ? 'say' : 'go-to').querySelector('input').focus();
 }
 
 async function loadOlder(name, list) {
@@ -63,6 +104,8 @@ async function loadOlder(name, list) {
   try {
     const messages = await talk.readOlder(talk.rooms.get(name), before);
     if (list.oldest === before) list.addOlder(messages); // otherwise the list was trimmed meanwhile
+    for (const { from } of messages) views.get(name)?.members.see(from);
+    draw();
   } catch (error) {
     page.error(`Cannot load older messages: ${error.message}. Try again later.`);
   }
@@ -71,11 +114,8 @@ async function loadOlder(name, list) {
 // ---- What talk.js reports -----------------------------------------------------------------------
 
 const page = {
-  status(isConnected) {
-    setText($('status'), isConnected ? `You are ${talk.name}.` : 'Reconnecting ...');
-    $('status').className = isConnected ? '' : 'away';
-  },
-  cause: (text) => setText($('cause'), text), // of an outage, for as long as it lasts
+  status: (isConnected) => update({ isConnected }),
+  cause: (cause) => update({ cause }), // of an outage, for as long as it lasts
   error: (text) => setText($('trouble'), text), // until the user's next action
   note: (room, text) => views.get(room.name).list.addNote(text),
   pending: (room, message, state) => views.get(room.name).list.showPending(message, state),
@@ -85,26 +125,28 @@ const page = {
   },
   message(room, message, isNew) {
     const view = views.get(room.name);
-    view.list.add(message);
-    if (isNew && room.name !== current) setUnread(view, view.unread + 1);
+    view.list.add(message, message.number <= room.known);
+    const isUnread = isNew && room.name !== current;
+    if (isUnread) view.unread++;
+    if (view.members.see(message.from) || isUnread) draw();
   },
   presence(room, presence) {
-    views.get(room.name).presence = presence;
-    if (room.name === current) showMembers(presence);
+    const { members } = views.get(room.name);
+    members.presence = presence;
+    for (const name of presence.people) members.see(name);
+    draw();
   },
   reset(room) {
     const view = views.get(room.name);
     view.list.clear();
     view.list.addNote('The room was reset: earlier messages may be lost.');
-    setUnread(view, 0);
+    view.unread = 0;
+    draw();
   },
   removed({ name }) {
-    const { list, tab } = views.get(name);
-    list.element.remove();
-    tab.remove();
+    views.get(name).list.element.remove();
     views.delete(name);
-    if (name === current) [current] = views.keys();
-    if (current) showRoom(current);
+    showRoom(name === current ? [...views.keys()][0] : current);
   },
   save() {
     const pending = [...talk.rooms.values()].map((room) => room.pending);
@@ -121,10 +163,14 @@ const page = {
 
 function start(session) {
   $('come-in').hidden = true;
-  $('inside').hidden = false;
+  $('inside').hidden = $('status').hidden = false;
   talk = new Talk(session.name, page);
   for (const [index, room] of session.rooms.entries()) addRoom(room, session.pending?.[index]);
   showRoom(session.current ?? 'darkroom');
+  watchSurroundings((surroundings) => {
+    update(surroundings);
+    talk.checkReadiness();
+  });
 }
 
 function savedSession() {
@@ -150,10 +196,16 @@ function onForm(id, submit) {
 const withName = (use) => (text) =>
   bytesOf(text.trim()) > MAX_NAME_BYTES ? `That name is too long (over ${MAX_NAME_BYTES} bytes).` : use(text.trim());
 
-onForm('come-in', withName((name) => start({ name, rooms: [] })));
+const link = new URLSearchParams(location.hash.slice(1)); // from the page of another server
+const startAs = withName((name) => start({ name, rooms: [], current: link.get('room') }));
+
+onForm('come-in', startAs);
 onForm('go-to', withName(showRoom));
-onForm('say', (text) => (current ? talk.say(talk.rooms.get(current), text) : 'Not sent: enter a room first.'));
+onForm('say', (text) => (current ? talk.say(talk.rooms.get(current), text) : 'Not sent: join a room first.'));
+$('leave').onclick = () => talk.leave(talk.rooms.get(current));
 
 $('no-script').remove();
+startFrame();
 const saved = savedSession();
 if (saved) start(saved);
+else if (link.get('name')?.trim()) page.error(startAs(link.get('name')) ?? '');

@@ -7,6 +7,9 @@ const BLOCK_LINES = 50;
 const MAX_BLOCKS = { following: 20, scrolledUp: 250 }; // older ones are removed, and can be loaded again
 const NEAR_THE_END_PX = 80;
 const CLOCK = new Intl.DateTimeFormat([], { timeStyle: 'short' });
+const NAME_COLORS = 5;
+/** It ends before the punctuation of its sentence, and before invisible characters that could disguise it. */
+const LINK = /(\bhttps?:\/\/(?:[^\s\p{C}<>"()]|\([^\s\p{C}<>"()]*\))+(?<![.,;:!?'\]]))/iu;
 
 /** @typedef {{id: string, number: number, from: string, text: string, at: number}} Message */
 
@@ -15,11 +18,17 @@ const CLOCK = new Intl.DateTimeFormat([], { timeStyle: 'short' });
  * @param {Record<string, string>} attributes
  * @param {(Node | string)[]} children
  */
-export function element(tag, attributes = {}, ...children) {
+function element(tag, attributes = {}, ...children) {
   const made = document.createElement(tag);
   for (const [name, value] of Object.entries(attributes)) made.setAttribute(name, value);
   made.append(...children);
   return made;
+}
+
+/** @param {string} text */
+function withLinks(text) {
+  const link = (/** @type {string} */ href) => element('a', { href, target: '_blank', rel: 'noreferrer' }, href);
+  return text.split(LINK).map((part, index) => (index % 2 === 1 && URL.canParse(part) ? link(part) : part));
 }
 
 export class MessageList {
@@ -53,9 +62,9 @@ export class MessageList {
     return Number(this.#blocks.querySelector('[data-number]')?.getAttribute('data-number') ?? 0);
   }
 
-  /** @param {Message} message */
-  add(message) {
-    this.#append(this.#messageLine(message));
+  /** @type {(message: Message, isHistory: boolean) => void} */
+  add(message, isHistory) {
+    this.#append(this.#messageLine(message, isHistory));
   }
 
   /** @param {string} text */
@@ -66,7 +75,7 @@ export class MessageList {
   /** @param {Message[]} messages empty if the room has nothing older */
   addOlder(messages) {
     const fromEnd = this.element.scrollHeight - this.element.scrollTop;
-    const lines = messages.map((message) => this.#messageLine(message));
+    const lines = messages.map((message) => this.#messageLine(message, true));
     this.#isComplete = lines.length === 0;
     if (this.#isComplete) lines.push(element('li', { class: 'note' }, 'Older messages are no longer available.'));
     this.#blocks.prepend(element('ol', {}, ...lines));
@@ -79,7 +88,7 @@ export class MessageList {
    * @param {string} state
    */
   showPending({ id, text }, state) {
-    const line = this.#line(this.#user, text, state);
+    const line = this.#line(this.#user, text, element('small', { mood: 'warning' }, state));
     const old = this.#pending.get(id);
     if (old?.isEqualNode(line)) return;
     if (old) old.replaceWith(line);
@@ -95,7 +104,7 @@ export class MessageList {
   settle({ id, text }, failure) {
     this.#pending.get(id)?.remove();
     this.#pending.delete(id);
-    if (failure) this.#append(this.#line(this.#user, text, failure));
+    if (failure) this.#append(this.#line(this.#user, text, element('small', { mood: 'bad' }, failure)));
   }
 
   clear() {
@@ -106,16 +115,25 @@ export class MessageList {
   /**
    * @param {string} from
    * @param {string} text
-   * @param {string} state
+   * @param {(Node | string)[]} labels
    */
-  #line(from, text, state) {
-    const parts = [element('bdi', { class: 'from' }, from), element('bdi', { class: 'text' }, text)];
-    return element('li', from === this.#user ? { class: 'own' } : {}, ...parts, element('small', {}, state));
+  #line(from, text, ...labels) {
+    const letters = [...from];
+    const color = letters.reduce((sum, letter) => sum + letter.charCodeAt(0), letters[0]?.charCodeAt(0) ?? 0);
+    const about = { class: `lab-series-${(color % NAME_COLORS) + 1}`, 'data-initial': letters[0] };
+    const body = element('bdi', { class: 'text' }, ...withLinks(text));
+    return element('li', about, element('bdi', { class: 'from' }, from), ...labels, body);
   }
 
-  /** @param {Message} message */
-  #messageLine({ number, from, text, at }) {
-    const line = this.#line(from, text, CLOCK.format(at * 1000));
+  /** @type {(message: Message, isHistory: boolean) => HTMLElement} */
+  #messageLine({ number, from, text, at }, isHistory) {
+    const line = this.#line(
+      from,
+      text,
+      element('small', {}, CLOCK.format(at * 1000)),
+      from === this.#user ? element('small', { mood: 'good' }, 'stored') : '',
+      element('small', { class: 'internal' }, `#${number}, ${isHistory ? 'from history' : 'live'}`),
+    );
     line.dataset.number = String(number);
     return line;
   }

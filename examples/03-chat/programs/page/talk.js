@@ -33,6 +33,7 @@ export class Talk {
   rooms = new Map();
   #page;
   #connection;
+  #leaving = new Set(); // rooms that cannot be joined again until the server has acknowledged the leave
   #reading; // the one request for history in flight, since its response does not name the room
 
   /** `page` has a function for each thing to display: see client.js. */
@@ -46,6 +47,7 @@ export class Talk {
       },
       closed: () => {
         page.status(false);
+        this.#leaving.clear();
         this.#reading?.reject(new Error('the connection was lost'));
         for (const room of this.rooms.values()) {
           room.isJoined = false;
@@ -61,8 +63,20 @@ export class Talk {
   enter(name, pending) {
     const room = { name, last: 0, known: 0, isJoined: false, pending };
     this.rooms.set(name, room);
-    for (const message of pending) this.#page.pending(room, message, 'sending');
+    for (const message of pending) this.#page.pending(room, message, 'pending');
     this.#join(room);
+  }
+
+  leave(room) {
+    if (this.#connection.isOpen && !this.#leaving.has(room.name)) {
+      this.#leaving.add(room.name);
+      this.#connection.send({ type: 'leave', room: room.name });
+    }
+    this.#remove(room);
+  }
+
+  checkReadiness() {
+    if (this.#connection.isOpen) this.#connection.checkReadiness();
   }
 
   /** Returns an error message if the text cannot be queued. */
@@ -71,7 +85,7 @@ export class Talk {
     if (room.pending.length >= MAX_PENDING) return `Not sent: ${MAX_PENDING} messages are already waiting.`;
     const message = { id: randomId(), text };
     room.pending.push(message);
-    this.#page.pending(room, message, 'sending');
+    this.#page.pending(room, message, 'pending');
     if (room.pending.length === 1) this.#sendFirst(room);
     this.#page.save();
   }
@@ -98,6 +112,7 @@ export class Talk {
   // ---- Requests ---------------------------------------------------------------------------------
 
   #join(room) {
+    if (this.#leaving.has(room.name)) return;
     const known = room.log === undefined ? {} : { log: room.log, after: room.last };
     this.#request(room, { type: 'join', name: this.name, ...known });
   }
@@ -146,7 +161,8 @@ export class Talk {
     if (event.type === 'misunderstood') return this.#page.error(`The server rejected a request: ${event.detail}`);
     if (event.type === 'page') return this.#reading?.resolve(event.messages);
     const room = this.rooms.get(event.room);
-    if (room) this.#on[event.type]?.(room, event);
+    if (event.type === 'left' && this.#leaving.delete(event.room) && room) this.#join(room);
+    if (room && !this.#leaving.has(room.name)) this.#on[event.type]?.(room, event);
   }
 
   #on = {
@@ -186,7 +202,7 @@ export class Talk {
       const [first] = room.pending;
       if (id !== first?.id) return;
       if (!TEMPORARY.has(reason)) return this.#settle(room, id, `Not sent: ${explain(reason)}.`);
-      this.#page.pending(room, first, `sending again: ${explain(reason)}`);
+      this.#page.pending(room, first, `pending, retrying: ${explain(reason)}`);
       this.#after(room, 1000, () => this.#sendFirst(room));
     },
 
@@ -201,10 +217,14 @@ export class Talk {
       this.#page.cause(why);
       return this.#after(room, 1000, () => this.#join(room));
     }
+    this.#remove(room, why);
+  }
+
+  #remove(room, ...why) {
     clearTimeout(room.timer);
     this.rooms.delete(room.name);
     this.#page.removed(room);
     const fateOf = ({ seen, text }) => `${seen === undefined ? 'Not sent' : 'Delivery unknown'}: ${text}`;
-    this.#page.error([why, ...room.pending.map(fateOf)].join(' '));
+    this.#page.error([...why, ...room.pending.map(fateOf)].join(' '));
   }
 }

@@ -1,12 +1,8 @@
 // Raft's dashboard: every node's role, log and events.
-import './page/events.js';
 import { runDashboard } from './page/dashboard.js';
-import { eventsOf, logsOf, reportOf } from './view.js';
+import { logsOf, reportOf } from './view.js';
 
-/** @import { Part } from './page/part.js' */
-
-const events = /** @type {Part} */ (document.querySelector('lab-events'));
-const narrow = matchMedia('(max-width: 50rem)');
+const narrow = matchMedia('(max-width: 78rem)');
 
 runDashboard({
   prefix: 'node-',
@@ -14,12 +10,30 @@ runDashboard({
     const [cluster, log] = await Promise.all(['cluster', 'log'].map(async (path) => (await get(path)).json()));
     return reportOf(cluster, log);
   },
-  show(nodes) {
-    events.state = eventsOf(nodes);
-    return logsOf(nodes, narrow.matches ? 3 : 5);
-  },
+  show: (nodes) => logsOf(nodes, narrow.matches ? 3 : 5),
   request: (button) => ({
     method: button === 'PUT' ? 'PUT' : 'GET',
     query: button === 'STALE' ? '?consistency=stale' : '',
   }),
+  consequences: {
+    needsMajority: 'writes',
+    withoutMajority: 'Up-to-date reads need a majority too. “Read locally” still works, but may be stale.',
+  },
+  experiments: (leader, down) => [
+    {
+      title: 'Kill the leader',
+      text: 'Follow the election in the events. Write a value, then bring the old leader back and watch its log.',
+      steps: [['kill', leader], ['restart', ...down]],
+    },
+    {
+      title: 'Freeze the leader',
+      text: 'The other nodes elect a new leader. What does the old leader do when it wakes up?',
+      steps: [['pause', leader], ['resume', ...down]],
+    },
+    {
+      title: 'Lose the majority',
+      text: 'Try a write and both kinds of read. Then bring back just one node, and try again.',
+      steps: [['kill', 'node-3', 'node-4', 'node-5'], ['restart', 'node-3']],
+    },
+  ],
 });

@@ -1,0 +1,144 @@
+// What surrounds each of the four pages: the header with its links, the headline, and the suggested experiments.
+import { keep, make, setAttribute, setText } from './part.js';
+
+/** @import { Mood } from './node.js' */
+
+/**
+ * @typedef {{mood: Mood, text: string, detail?: string}} Headline what has failed and what works, in one sentence
+ * @typedef {[verb: keyof typeof COMPOSE_VERBS, ...processes: string[]]} Step
+ * @typedef {{title: string, text: string, steps: Step[]}} Experiment
+ * @typedef {{system: string, name: string, url: string}} Server
+ */
+
+const LINKS_PERIOD_MS = 3000;
+const POLL_TIMEOUT_MS = 2000;
+const COPIED_MS = 2000;
+const COMPOSE_VERBS = { kill: 'kill', restart: 'start', pause: 'pause', resume: 'unpause' };
+/** For each system, the processes that serve its page. */
+const PAGES = [
+  { system: 'book', title: 'Book', servers: /^book$/ },
+  { system: 'queue', title: 'Queue', servers: /^broker$/ },
+  { system: 'store', title: 'Store', servers: /^store-\d/ },
+  { system: 'chat', title: 'Chat', servers: /^chat-\d/ },
+  { system: 'consensus', title: 'Raft', servers: /^node-\d/ },
+];
+
+export const byId = (/** @type {string} */ id) => /** @type {HTMLElement} */ (document.getElementById(id));
+export const get = (/** @type {string} */ url) => fetch(url, { signal: AbortSignal.timeout(POLL_TIMEOUT_MS) });
+const sleep = (/** @type {number} */ ms) => new Promise((resolve) => setTimeout(resolve, ms));
+
+/**
+ * Repeats the action while the page is visible, until the action returns false.
+ * @type {(periodMs: number, action: () => Promise<unknown>) => Promise<void>}
+ */
+export async function poll(periodMs, action) {
+  while (document.hidden || (await action().catch(reportError)) !== false) await sleep(periodMs);
+}
+
+/** @type {<T>(url: string) => Promise<T[] | undefined>} empty if the server has no such list; undefined if it is down */
+const getList = (url) =>
+  get(url)
+    .then((response) => (response.status === 404 ? [] : response.json()))
+    .then((list) => (Array.isArray(list) ? list : undefined))
+    .catch(() => undefined);
+
+/** Behind a proxy or a forwarded port, the browser cannot reach the other ports of the server's machine. */
+const isServedFrom = (/** @type {number[]} */ ports) =>
+  ['127.0.0.1', 'localhost'].includes(location.hostname) && ports.includes(Number(location.port));
+
+/** @returns {Promise<string[]>} the origins of --dashboard-ports, if this page came straight from one of them */
+export async function sharedOrigins() {
+  for (; ; await sleep(POLL_TIMEOUT_MS)) {
+    /** @type {number[] | undefined} */
+    const ports = await getList('page/ports.json');
+    if (ports) return isServedFrom(ports) ? ports.map((port) => `http://${location.hostname}:${port}`) : [];
+  }
+}
+
+/** @param {Headline} headline */
+export function showHeadline({ mood, text, detail }) {
+  setAttribute(byId('status'), 'mood', mood);
+  setText(byId('status').children[0], text);
+  setText(byId('status').children[1], detail);
+}
+
+// ---- Experiments --------------------------------------------------------------------------------
+
+const runner = make('select', '', new Option('./lab up', 'lab'), new Option('Docker Compose', 'compose'));
+const cards = make('ul');
+/** @type {Experiment[]} */
+let experiments = [];
+
+/** @type {(step: Step) => string} */
+const commandOf = ([verb, ...processes]) =>
+  runner.value === 'lab'
+    ? processes.map((name) => `./lab ${verb} ${name}`).join('\n')
+    : `docker compose ${COMPOSE_VERBS[verb]} ${processes.join(' ')}`;
+
+function makeCommand() {
+  const [code, button] = [make('code'), make('button', '', 'Copy')];
+  button.onclick = async () => {
+    try {
+      await navigator.clipboard.writeText(code.textContent ?? '');
+      button.textContent = 'Copied';
+    } catch {
+      getSelection()?.selectAllChildren(code); // only a local or HTTPS page may use the clipboard
+      button.textContent = 'Selected';
+    }
+    setTimeout(() => setText(button, 'Copy'), COPIED_MS);
+  };
+  return make('div', 'command', code, button);
+}
+
+/** @param {Experiment[]} latest */
+export function showExperiments(latest) {
+  experiments = latest;
+  const makeCard = () => make('li', 'card', make('h3'), make('p'), make('div'));
+  keep(cards, experiments, ({ title }) => title, makeCard, ({ children }, { title, text, steps }) => {
+    setText(children[0], title);
+    setText(children[1], text);
+    keep(children[2], steps, ([verb]) => verb, makeCommand, (line, step) => {
+      setText(line.children[0], commandOf(step));
+      setAttribute(line.children[1], 'aria-label', `Copy ${commandOf(step)}`);
+    });
+  });
+}
+
+// ---- The header ---------------------------------------------------------------------------------
+
+/** @type {(nav: HTMLElement, servers: Server[]) => void} */
+function showLinks(nav, servers) {
+  const links = PAGES.flatMap(({ system, title, servers: names }) => {
+    const server = servers.find((one) => one.system === system && names.test(one.name));
+    return server ? [{ title, url: server.url, system }] : [];
+  });
+  keep(nav, links, ({ title }) => title, ({ title }) => make('a', '', title), (link, { system, url }) => {
+    const isCurrent = system === document.body.dataset.system;
+    setAttribute(link, 'href', isCurrent ? '.' : url);
+    setAttribute(link, 'aria-current', isCurrent ? 'page' : undefined);
+  });
+  const book = links.find(({ system }) => system === 'book');
+  setAttribute(byId('chapter'), 'href', book && `${book.url}/${byId('chapter').dataset.path}`);
+  byId('chapter').hidden = !book;
+}
+
+export function startFrame() {
+  const nav = Object.assign(make('nav'), { ariaLabel: 'Course' });
+  byId('bar').append(make('b', '', 'Distributed Systems by Building Four'), nav);
+  const choice = make('label', '', 'Started with ', runner);
+  byId('experiments').append(make('div', 'heading', make('h2', '', 'Break it'), choice), cards);
+  let isChosen = false;
+  runner.onchange = () => {
+    isChosen = true;
+    showExperiments(experiments);
+  };
+  poll(LINKS_PERIOD_MS, async () => {
+    /** @type {Server[] | undefined} */
+    const servers = await getList('page/links.json');
+    if (!servers) return true;
+    if (!isChosen) runner.value = servers.length > 0 ? 'lab' : 'compose';
+    showExperiments(experiments);
+    showLinks(nav, isServedFrom(servers.map(({ url }) => Number(new URL(url).port))) ? servers : []);
+    return servers.length > 0;
+  });
+}

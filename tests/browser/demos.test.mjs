@@ -1,0 +1,207 @@
+// The four demos as a reader does them: under ./lab up, through the pages, with the commands that the pages suggest.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+
+import { inaccessible, shot } from './book.mjs';
+import { openLab } from './lab.mjs';
+
+const headline = (page, text) => page.locator('#status strong').getByText(text).waitFor();
+const press = (page, name) => page.getByRole('button', { name, exact: true }).click();
+const event = (page, text) => page.locator('lab-events li').getByText(text).first().waitFor();
+const cells = (page, name, count) => page.getByRole('cell', { name }).nth(count - 1).waitFor();
+const card = (page, title) => page.locator('#experiments li', { has: page.getByRole('heading', { name: title }) });
+
+/** Runs an experiment's first command, then `observe`, then the command that undoes the first. */
+async function experiment(lab, page, title, observe) {
+  const commands = card(page, title).locator('code');
+  await lab.run(await commands.first().textContent());
+  await observe();
+  await lab.run(await commands.last().textContent());
+}
+
+async function audit(page, name) {
+  assert.deepEqual(await inaccessible(page), []);
+  await shot(page, `demo-${name}`);
+}
+
+async function leaderOf(page, state) {
+  const text = await page.locator('#status strong').getByText(state).textContent();
+  return /(\S+) leads/.exec(text)[1];
+}
+
+/** Fills in the form and presses a button. It retries, because on a busy machine an election may come between. */
+async function ask(page, { node, level, value }, button, expected) {
+  if (node) await page.getByLabel('Send to').selectOption({ label: node });
+  if (level) await page.getByLabel('Level').selectOption(level);
+  if (value) await page.getByLabel('Value').fill(value);
+  for (let attempt = 1; ; attempt++) {
+    await press(page, button);
+    const result = await page.locator('#result', { hasNotText: 'Waiting' }).textContent();
+    if (expected.test(result) || attempt === 10) return assert.match(result, expected);
+    await page.waitForTimeout(1000);
+  }
+}
+
+/** Checks the last election that `leader` won, as the page lists it. */
+async function assertCausal(page, leader, votesNeeded) {
+  const told = await page.waitForFunction(([name, needed]) => {
+    const all = [...document.querySelectorAll('lab-events li > span')].map((line) => line.textContent);
+    const term = all.findLast((line) => line.startsWith(`${name} became`))?.match(/\(.*\)/)[0];
+    const lines = all.filter((line) => line.includes(term));
+    const followers = lines.flatMap((line) => line.match(/-\d(?=.* followed)/g) ?? []);
+    return followers.length >= Math.max(1, 2 * needed - 1) && lines; // every survivor has reported
+  }, [leader, votesNeeded]);
+  const lines = await told.jsonValue();
+  const at = (pattern) => lines.findIndex((line) => new RegExp(pattern).test(line));
+  const [started, won] = [at(`${leader}.* started an election`), at(`${leader} became the leader`)];
+  const votes = (some) => some.flatMap((line) => line.match(new RegExp(`-\\d(?=.* voted for ${leader})`, 'g')) ?? []);
+  assert.ok(started >= 0 && started < won && won < at(`followed ${leader}`), lines.join('\n'));
+  assert.deepEqual(votes(lines.slice(0, started)), [], lines.join('\n'));
+  assert.ok(votes(lines.slice(started, won)).length >= votesNeeded, lines.join('\n'));
+}
+
+async function type(page, label, text) {
+  await page.getByLabel(label).fill(text);
+  await page.keyboard.press('Enter');
+}
+
+for (const language of ['C++', 'Python']) {
+  test(`${language}: the queue processes photos, and survives a worker and its broker`, async (context) => {
+    const lab = await openLab(context);
+    const page = await lab.up('queue', language);
+    await headline(page, 'The broker is running, and 3 workers are taking tasks.');
+    await press(page, 'Add a poison photo');
+    await page.getByRole('row', { name: /3 attempts.*poison\.jpg/ }).waitFor();
+    await experiment(lab, page, 'Kill a worker', async () => {
+      await headline(page, 'worker-1 is silent. The broker is running, and 2 workers are taking tasks.');
+      await page.locator('lab-chart').getByText('worker-1 silent').waitFor();
+      await press(page, 'Add 20 photos');
+      await page.locator('lab-chart').getByText(/pending: \d\d/).waitFor();
+      await page.locator('[data-key=completed]').getByText(/^[a-z]+\d+\.jpg/).first().waitFor();
+      await page.locator('lab-chart').getByText(/completed: [1-3]/).waitFor();
+      await audit(page, 'queue');
+    });
+    await experiment(lab, page, 'Freeze a worker', () => event(page, /worker-2's lease on .* expired/));
+    await experiment(lab, page, 'Kill the broker', async () => {
+      await headline(page, 'The broker is not responding');
+      await page.locator('lab-chart').getByText('pending: no data').waitFor();
+    });
+    await headline(page, '3 workers are taking tasks');
+    await page.getByText('1 task is a dead letter').waitFor();
+  });
+
+  test(`${language}: the store replicates, fails over, and honors each consistency level`, async (context) => {
+    const lab = await openLab(context);
+    const page = await lab.up('store', language);
+    await headline(page, 'All 3 nodes respond, and store-3 leads.');
+    await ask(page, { value: 'lake.jpg' }, 'Write', /^Done/);
+    await cells(page, 'lake.jpg', 3);
+    await experiment(lab, page, 'Kill the leader', async () => {
+      await headline(page, 'store-3 is not responding, but store-2 leads a majority');
+      await event(page, 'lost contact with store-3');
+      await assertCausal(page, 'store-2', 0);
+      await ask(page, { value: 'owl.jpg' }, 'Write', /^Done/);
+      await audit(page, 'store');
+    });
+    await cells(page, 'owl.jpg', 3);
+    await headline(page, 'All 3 nodes respond, and store-3 leads.');
+    await experiment(lab, page, 'Freeze one replica', async () => {
+      await ask(page, { level: 'all', value: 'elk.jpg' }, 'Write', /may or may not/);
+      await cells(page, 'elk.jpg', 2);
+    });
+    await experiment(lab, page, 'Lose the majority', async () => {
+      await headline(page, 'No majority: only 1 of 3 nodes responds, so quorum reads and writes are refused.');
+      await ask(page, { level: 'quorum' }, 'Read', /Too few replicas/);
+      await ask(page, { level: 'one' }, 'Read', /elk\.jpg/);
+    });
+    await lab.run('./lab isolate store-1');
+    await headline(page, 'store-1 is cut off from the leader, but store-3 leads a majority');
+    await ask(page, { node: 'store-3', level: 'quorum', value: 'fox.jpg' }, 'Write', /^Done/);
+    await ask(page, { node: 'store-1', level: 'one' }, 'Read', /elk\.jpg/);
+    await ask(page, { node: 'store-2', level: 'quorum' }, 'Read', /fox\.jpg/);
+  });
+
+  test(`${language}: the chat has rooms, presence, order and history on two servers`, async (context) => {
+    const lab = await openLab(context);
+    const pat = await lab.up('chat', language);
+    const message = (page, text) => page.getByRole('log').locator('li', { hasText: text }).waitFor();
+    await type(pat, 'Your name', 'Pat');
+    const [ann] = await Promise.all([pat.context().waitForEvent('page'), pat.getByText('Open Ann on').click()]);
+    await pat.getByText('Ann online').waitFor();
+    await type(pat, 'Another room', 'alps');
+    await type(pat, 'Your message', 'first');
+    await press(ann, 'alps join');
+    await message(ann, /#1, from history.*first/);
+    assert.equal(await ann.getByText('#1, from history').isVisible(), false);
+    await ann.getByRole('switch').check();
+    for (const text of ['#1, from history', 'Your server is chat-2']) await ann.getByText(text).waitFor();
+    await experiment(lab, pat, 'Kill your server', async () => {
+      await headline(pat, 'Reconnecting to chat-1');
+      await type(pat, 'Your message', 'third');
+      await message(pat, /pending.*third/);
+      await type(ann, 'Your message', 'second');
+      await message(ann, /stored#2, live.*second/);
+      await headline(ann, 'chat-1 is not responding, but you can chat on chat-2.');
+      await ann.getByText('Pat offline').waitFor();
+      assert.equal(await ann.getByRole('link', { name: 'other server' }).count(), 0);
+      await audit(pat, 'chat');
+    });
+    await message(pat, /#2, from history.*second/);
+    await message(pat, /stored#3.*third/);
+    await experiment(lab, pat, 'Freeze the other server', () => pat.getByText('Ann offline').waitFor());
+    await experiment(lab, pat, 'Kill the broker', () => type(pat, 'Your message', 'fourth'));
+    await message(ann, /#4.*fourth/);
+    await press(ann, 'Leave');
+    await ann.getByRole('button', { name: 'alps join' }).waitFor();
+    assert.equal(await ann.getByRole('log', { name: 'darkroom' }).locator('li').count(), 0);
+  });
+
+  test(`${language}: Raft tells ten elections in causal order, and needs a majority to write`, async (context) => {
+    const lab = await openLab(context);
+    const page = await lab.up('consensus', language);
+    for (let round = 1; round <= 10; round++) {
+      await headline(page, 'All 5 nodes respond');
+      await experiment(lab, page, round === 10 ? 'Freeze the leader' : 'Kill the leader', async () => {
+        await page.locator('.lab-faulty').first().waitFor();
+        const node = await leaderOf(page, /is not responding, but .* so writes still work/);
+        await ask(page, { node, value: `${round} MB` }, 'Write', /^Done/);
+        await assertCausal(page, node, 2);
+      });
+      await cells(page, `= ${round} MB`, 5);
+    }
+    await ask(page, { node: 'node-1' }, 'Read', /10 MB/);
+    await experiment(lab, page, 'Lose the majority', async () => {
+      await headline(page, 'No majority: only 2 of 5 nodes respond, so writes are refused.');
+      await ask(page, { value: '11 MB' }, 'Write', /Nothing was changed/);
+      await ask(page, {}, 'Read locally (may be stale)', /10 MB/);
+      await audit(page, 'raft');
+    });
+    await headline(page, /node-4 and node-5 are not responding, but .* writes still work/);
+    await ask(page, {}, 'Write', /^Done/);
+  });
+}
+
+test('each page links to its chapter and to the systems that are running, and copies its commands', async (context) => {
+  const lab = await openLab(context);
+  const queue = await lab.up('queue');
+  await queue.getByRole('link', { name: 'Queue' }).waitFor();
+  assert.equal(await queue.getByRole('link', { name: /Book|chapter|Store/ }).count(), 0);
+  await lab.up('book');
+  for (const [system, name] of [['store', 'Store'], ['chat', 'Chat'], ['consensus', 'Raft'], ['queue']]) {
+    const page = name ? await lab.up(system) : queue;
+    const url = page.url();
+    await page.getByRole('link', { name: 'Read the chapter' }).click();
+    await page.locator('.duration').waitFor();
+    if (!name) break;
+    const link = queue.getByRole('link', { name });
+    assert.equal(await link.evaluate(({ href }) => href), url);
+    await lab.run(`./lab down ${system}`);
+    await link.waitFor({ state: 'detached' });
+  }
+  await queue.goto('/');
+  await queue.context().grantPermissions(['clipboard-read', 'clipboard-write']);
+  await queue.getByLabel('Started with').selectOption('Docker Compose');
+  await card(queue, 'Freeze a worker').getByRole('button').last().click();
+  await queue.getByText('Copied').waitFor();
+  assert.equal(await queue.evaluate(() => navigator.clipboard.readText()), 'docker compose unpause worker-2');
+});

@@ -1,0 +1,41 @@
+// The course's systems under a real ./lab, with their own ports and state folder.
+import { exec } from 'node:child_process';
+import { globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname } from 'node:path';
+import { promisify } from 'node:util';
+
+import { BOOK, openAt } from './book.mjs';
+import { freePort } from './nodes.mjs';
+
+const PORTS_OF_A_SYSTEM = 15;
+
+/** Everything is stopped when the test ends. Nothing is built in the background, and the book is the tests' copy. */
+export async function openLab(context) {
+  const folder = mkdtempSync(`${tmpdir()}/demo-`);
+  const pythonCores = {};
+  for (const file of ['tools/book/system.toml', ...globSync('examples/*/system.toml')]) {
+    const text = readFileSync(file, 'utf8')
+      .replace(/^build_ahead.*/m, '')
+      .replace('{root}/tools/book/serve', `python3 -m http.server -b 127.0.0.1 -d ${BOOK}`);
+    pythonCores[/^name = "(.*)"/m.exec(text)[1]] = /^python = "(.*)"/m.exec(text)?.[1];
+    mkdirSync(dirname(`${folder}/${file}`), { recursive: true });
+    writeFileSync(`${folder}/${file}`, text);
+  }
+  const env = { ...process.env, LAB_SYSTEMS: folder, LAB_STATE: `${folder}/state` };
+  const run = (command) => promisify(exec)(`set -e; ${command}`, { env });
+  const browser = await openAt(undefined, () => run('./lab down'));
+  context.after(() => browser.close().then(() => rmSync(folder, { recursive: true })));
+
+  /** Starts a system, and returns its page. */
+  async function up(system, language) {
+    const port = await freePort(PORTS_OF_A_SYSTEM);
+    const core = language === 'Python' ? `--core '${pythonCores[system]}'` : '';
+    await run(`./lab up ${system} -d --port ${system}=${port} ${core}`);
+    const page = await browser.page({ at: `http://127.0.0.1:${port}` });
+    page.context().setDefaultTimeout(60_000);
+    await page.goto('/');
+    return page;
+  }
+  return { up, run };
+}

@@ -16,6 +16,19 @@ groups:
         expr: max by (job) (increase(lab_leader_changes_total[1m])) > 6
         annotations:
           action: Look for a slow disk, a busy processor or packet loss. If there is none, raise the election timeout.
+      # For an SLO of 99.9%: one hour has used 2% of the error budget of 30 days, and the errors continue.
+      # ANCHOR: budget
+      - alert: ErrorBudgetBurn
+        expr: |
+          sum by (job) (rate(lab_http_requests_total{route="/kv/{key}", code=~"5.."}[1h]))
+            / sum by (job) (rate(lab_http_requests_total{route="/kv/{key}"}[1h])) > 0.0144
+          and
+          sum by (job) (rate(lab_http_requests_total{route="/kv/{key}", code=~"5.."}[5m]))
+            / sum by (job) (rate(lab_http_requests_total{route="/kv/{key}"}[5m])) > 0.0144
+        for: 2m
+        # ANCHOR_END: budget
+        annotations:
+          action: Graph the errors by instance, and ask the failing nodes' /ready for the cause.
       # In the next two rules, `for` is longer than the rate's window, so a single slow write or error fires nothing.
       - alert: HighErrorRate
         expr: |

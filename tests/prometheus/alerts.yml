@@ -33,3 +33,15 @@ tests:
           - {labels: '{alertname="HighErrorRate", job="bad"}', value: 1}
           - {labels: '{alertname="SlowDisk", job="bad"}', value: 1}
           - {labels: '{alertname="QueueBacklog", job="bad"}', value: 1}
+  - interval: 1m
+    input_series:
+      - {series: 'lab_http_requests_total{job="bad", route="/kv/{key}", code="204"}', values: 0+100x60}
+      - {series: 'lab_http_requests_total{job="bad", route="/kv/{key}", code="503"}', values: 0+2x60}
+      - {series: 'lab_http_requests_total{job="brief", route="/kv/{key}", code="204"}', values: 0+100x60}
+      - {series: 'lab_http_requests_total{job="brief", route="/kv/{key}", code="503"}', values: 0x55 10+10x4}
+      - {series: 'lab_http_requests_total{job="over", route="/kv/{key}", code="204"}', values: 0+100x60}
+      - {series: 'lab_http_requests_total{job="over", route="/kv/{key}", code="503"}', values: 0+10x50 500x9}
+    promql_expr_test:
+      - expr: max by (job) (ALERTS{alertname="ErrorBudgetBurn", alertstate="firing"})
+        eval_time: 1h
+        exp_samples: [{labels: '{job="bad"}', value: 1}]

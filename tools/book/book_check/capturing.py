@@ -291,9 +291,9 @@ def _is_free(port: int) -> bool:
 
 
 def _with_ports(text: str, moved: dict[int, int]) -> str:
-    """Numbers behind a colon or the word port, as addresses and messages have them."""
+    """Numbers behind a colon or the word port, as addresses and messages have them; also in :$((4401+n))."""
     return re.sub(
-        r"(?<=:)\d{4,5}\b|(?<=port )\d{4,5}\b",
+        r"(?<=:)\d{4,5}\b|(?<=port )\d{4,5}\b|(?<=:\$\(\()\d{4,5}\b",
         lambda match: str(moved.get(int(match[0]), int(match[0]))),
         text,
     )

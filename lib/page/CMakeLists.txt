@@ -10,7 +10,7 @@ endforeach()
 # lab_embed takes only text.
 file(READ inter.woff2 font HEX)
 string(REGEX REPLACE "(..)" "\\\\x\\1" font "${font}")
-file(SIZE inter.woff2 font_bytes)
+file(SIZE ${CMAKE_CURRENT_SOURCE_DIR}/inter.woff2 font_bytes)
 file(CONFIGURE OUTPUT inter.cpp @ONLY CONTENT [[
 #include "parts.hpp"
 

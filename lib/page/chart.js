@@ -17,13 +17,13 @@ export class Chart extends Part {
     this.#svg.ariaHidden = 'true';
     this.append(this.#svg);
     new ResizeObserver(() => this.draw(this.state)).observe(this);
-    this.onpointerdown = this.onpointermove = ({ clientX }) => {
+    this.onpointerdown = this.onpointermove = (/** @type {PointerEvent} */ { clientX }) => {
       const { right, width } = this.getBoundingClientRect();
       const fraction = (right - MARGIN.right - clientX) / (width - MARGIN.left - MARGIN.right);
       this.#moveTo(Math.round(fraction * (this.state.times.length - 1)));
     };
-    this.onpointerleave = ({ pointerType }) => pointerType === 'mouse' && this.#moveTo(0);
-    this.onkeydown = (event) => {
+    this.addEventListener('pointerleave', ({ pointerType }) => pointerType === 'mouse' && this.#moveTo(0));
+    this.onkeydown = (/** @type {KeyboardEvent} */ event) => {
       const step = KEY_STEPS[event.key];
       if (step === undefined || event.altKey) return;
       event.preventDefault();

@@ -35,7 +35,7 @@ export async function poll(periodMs, action) {
   while (document.hidden || (await action().catch(reportError)) !== false) await sleep(periodMs);
 }
 
-/** @type {<T>(url: string) => Promise<T[] | undefined>} empty if the server has no such list; undefined if it is down */
+/** @type {<T>(url: string) => Promise<T[] | undefined>} empty after a 404; undefined if the server is down */
 const getList = (url) =>
   get(url)
     .then((response) => (response.status === 404 ? [] : response.json()))

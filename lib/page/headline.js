@@ -1,5 +1,4 @@
 // The state of a cluster in one sentence: what has failed, and what still works.
-import { subjectOf } from './part.js';
 
 /** @import { Node, Report } from './dashboard.js' */
 /** @import { Headline } from './frame.js' */
@@ -12,6 +11,12 @@ import { subjectOf } from './part.js';
  *
  * @typedef {Node<Report> & {report: Report}} LiveNode
  */
+
+/** "a, b and c" */
+export const listOf = (/** @type {string[]} */ names) => new Intl.ListFormat('en-GB').format(names);
+
+/** "a is", or "a and b are" */
+export const subjectOf = (/** @type {string[]} */ names) => `${listOf(names)} ${names.length === 1 ? 'is' : 'are'}`;
 
 const titlesOf = (/** @type {Node<Report>[]} */ nodes) => nodes.map(({ title }) => title);
 

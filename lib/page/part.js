@@ -103,9 +103,3 @@ export function keep(parent, items, keyOf, makeOne, update) {
 
 /** Whoever asks their system for it is shown no movement. */
 export const motionIsWelcome = () => !matchMedia('(prefers-reduced-motion: reduce)').matches;
-
-/** "a, b and c" */
-export const listOf = (/** @type {string[]} */ names) => new Intl.ListFormat('en-GB').format(names);
-
-/** "a is", or "a and b are" */
-export const subjectOf = (/** @type {string[]} */ names) => `${listOf(names)} ${names.length === 1 ? 'is' : 'are'}`;

@@ -82,7 +82,8 @@ export function plot({ times, tickEvery, graphs, marks }, width, cursor = times.
     const fits = xOf(at) + length < free;
     if (xOf(at) > free || (!fits && xOf(at) < length)) return [];
     free = xOf(at) - 12 - (fits ? 0 : length);
-    return fits ? text(xOf(at) - 5, 8, `▼ ${words}`, 'lab-fault') : text(xOf(at) + 5, 8, `${words} ▼`, 'lab-fault lab-end');
+    if (fits) return text(xOf(at) - 5, 8, `▼ ${words}`, 'lab-fault');
+    return text(xOf(at) + 5, 8, `${words} ▼`, 'lab-fault lab-end');
   });
   const shapes = [
     path(rule(cursor), 'lab-cursor'),

@@ -2,7 +2,7 @@
 //
 // The nodes that a page reads share one machine's clock, so timestamps order the events of different milliseconds. But
 // several messages fit into one millisecond. There, each node's own order and the steps of an election decide.
-import { listOf } from './part.js';
+import { listOf } from './headline.js';
 
 /** @import { Happening } from './events.js' */
 /** @import { Mood } from './node.js' */
@@ -34,6 +34,9 @@ const STEPS = [
   [/^follows/, 'followed'],
 ];
 
+/** Every node logs this during the first election, which says the same. */
+const BOOTSTRAPPED = /the cluster is bootstrapped|joined a cluster/;
+
 const isPreVote = (/** @type {NodeEvent} */ { line }) => /would (not )?vote/.test(line);
 
 /**
@@ -43,7 +46,7 @@ const isPreVote = (/** @type {NodeEvent} */ { line }) => /would (not )?vote/.tes
  */
 export function extendHistory(history, latest, previous) {
   const all = [...history];
-  for (const event of latest) {
+  for (const event of latest.filter(({ line }) => !BOOTSTRAPPED.test(line))) {
     if (previous.some(({ number, at_ms }) => number === event.number && at_ms === event.at_ms)) continue;
     const preVotes = all.slice(all.findLastIndex((old) => !isPreVote(old)) + 1);
     if (!preVotes.some(({ line }) => line === event.line)) all.push(event);

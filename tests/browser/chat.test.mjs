@@ -226,7 +226,7 @@ test('only web addresses become links, and markup in a name or a room stays text
   const page = await comeIn(markup, ONE);
   await enter(page, markup);
   const links = ['https://example.org/Owl_(bird)?a=1&b=2', 'http://example.org/'];
-  const text = `See ${links[0]}. (${links[1]}) javascript:alert(1) data:text/html,x ftp://example.org http://[ <a href=x>`;
+  const text = `See ${links[0]}. (${links[1]}) javascript:alert(1) data:text/html,x ftp://x http://[ <a href=x>`;
   await say(page, text);
   await acknowledged(page);
   assert.deepEqual(await all(page), [text]);
@@ -238,7 +238,7 @@ test('only web addresses become links, and markup in a name or a room stays text
   for (const one of [page, other]) assert.equal(await one.locator('img').count(), 0);
 });
 
-test('leaving reports the pending messages, and a rejoin waits until the server has acknowledged the leave', async () => {
+test('leaving reports the pending messages, and a rejoin waits until the leave is acknowledged', async () => {
   const { page, link } = await intercepted('brids');
   link.dropsDown = true;
   for (const text of ['first', 'second']) await say(page, text);

@@ -1,5 +1,5 @@
 // What the broker says of a queue at GET /state, as states of the page's parts.
-import { subjectOf } from './page/part.js';
+import { subjectOf } from './page/headline.js';
 
 /** @import { Happening, EventsState } from './page/events.js' */
 /** @import { Headline } from './page/frame.js' */

@@ -9,8 +9,8 @@ runDashboard({
   request: (method, form) => ({ method, query: `?level=${form.get('level')}` }),
   consequences: {
     needsMajority: 'quorum reads and writes',
-    withoutMajority: 'Reads at level one still work, but may be stale. Writes at level one need only a leader.',
-    withoutAll: 'Requests at level all fail.',
+    withoutMajority: 'Reads at level “one” still work, but may be stale. Writes at level “one” need only a leader.',
+    withoutAll: 'Requests at level “all” fail.',
   },
   experiments: (leader, down) => [
     {
@@ -20,7 +20,7 @@ runDashboard({
     },
     {
       title: 'Freeze one replica',
-      text: 'Write at level quorum, then at level all. The second write times out. Was it stored anyway?',
+      text: 'Write at level “quorum”, then at level “all”. The second write times out. Was it stored anyway?',
       steps: [['pause', 'store-2'], ['resume', 'store-2']],
     },
     {

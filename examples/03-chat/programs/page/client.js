@@ -1,7 +1,7 @@
 // The page's state and forms. talk.js speaks the protocol; messages.js and sidebar.js display what it reports.
 import { MessageList } from './messages.js';
 import { byId as $, showExperiments, showHeadline, startFrame } from './page/frame.js';
-import { subjectOf } from './page/part.js';
+import { subjectOf } from './page/headline.js';
 import { Members, showRooms, showSecondUser, watchSurroundings } from './sidebar.js';
 import { bytesOf, Talk } from './talk.js';
 
@@ -25,7 +25,7 @@ function headline() {
   }
   if (cause) return { mood: 'bad', text: `You are connected to ${server}, but new messages must wait.`, detail: cause };
   const down = others.filter(({ isUp }) => !isUp).map(({ name }) => name);
-  if (down.length === 0) return { mood: 'good', text: `${you} Your server is connected.` };
+  if (down.length === 0) return { mood: 'good', text: `Connected. ${you}` };
   return { mood: 'warning', text: `${subjectOf(down)} not responding, but you can chat on ${server}.`, detail: you };
 }
 
@@ -60,7 +60,7 @@ function draw() {
   (views.get(current)?.members ?? new Members()).show(known.isConnected && !known.cause);
   showSecondUser(known.others, talk.name, current);
   const server = known.server ? `${known.server} (${location.host})` : location.host;
-  setText($('server'), `Your server is ${server}. # is a message's sequence number in this room.`);
+  setText($('server'), `Your server is ${server}. Each message shows its sequence number in this room.`);
   setText($('room-name'), current ?? 'Join a room');
   $('leave').hidden = !current;
 }

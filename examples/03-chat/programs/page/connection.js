@@ -63,7 +63,7 @@ export class Connection {
   /** Reports why a server that is connected cannot serve. */
   async checkReadiness() {
     const { status, detail } = await probe('GET', 'ready');
-    if (this.isOpen) this.#events.cause(status === 503 ? detail : '');
+    if (this.isOpen && status) this.#events.cause(status === 503 ? detail : '');
   }
 
   #connect() {
@@ -73,7 +73,6 @@ export class Connection {
     this.#after(HEARTBEAT_MS, () => this.reconnect());
     socket.onopen = () => {
       this.#scheduleHeartbeat();
-      this.#events.cause('');
       this.#events.opened();
     };
     socket.onmessage = ({ data }) => {

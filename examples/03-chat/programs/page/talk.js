@@ -9,6 +9,7 @@ const SLOW_MS = 6000; // without a response; then the server is asked why
 const REQUEST_TIMEOUT_MS = 30000; // then the connection is replaced
 const MAX_PENDING = 100; // messages per room
 const MAX_TEXT_BYTES = 10000; // no server accepts more, and this always fits into a frame
+const NO_RESPONSE = 'A request has had no response for several seconds. Check that the broker is running.';
 const TEMPORARY = new Set(['too_fast', 'too_busy', 'no_space', 'no_broker', 'not_in_room', 'left']);
 const REASONS = {
   too_long: 'the message is too long (the default limit is 4,000 bytes)',
@@ -25,7 +26,7 @@ export const bytesOf = (text) => new TextEncoder().encode(text).length;
  * @typedef {{id: string, text: string, seen?: number, log?: number}} Pending
  * `last` is the last message received, and `known` the room's last when it was joined.
  * @typedef {{name: string, log?: number, last: number, known: number, isJoined: boolean, pending: Pending[],
- *   isBack?: boolean, timer?: number}} Room
+ *   isBack?: boolean, isSlow?: boolean, timer?: number}} Room
  */
 
 export class Talk {
@@ -55,7 +56,7 @@ export class Talk {
         }
       },
       received: (event) => this.#receive(event),
-      cause: page.cause,
+      cause: (text) => page.cause(text || ([...this.rooms.values()].some(({ isSlow }) => isSlow) ? NO_RESPONSE : '')),
     });
   }
 
@@ -133,6 +134,7 @@ export class Talk {
     if (!this.#connection.isOpen) return;
     this.#connection.send({ ...command, room: room.name });
     this.#after(room, SLOW_MS, () => {
+      room.isSlow = true;
       this.#connection.checkReadiness();
       this.#after(room, REQUEST_TIMEOUT_MS - SLOW_MS, () => this.#connection.reconnect());
     });
@@ -151,6 +153,7 @@ export class Talk {
     this.#page.settled(room, message, failure);
     this.#page.save();
     if (index > 0) return; // a duplicated tab has sent it
+    room.isSlow = false;
     clearTimeout(room.timer);
     this.#sendFirst(room);
   }
@@ -176,7 +179,7 @@ export class Talk {
         this.#page.reset(room);
         for (const message of room.pending) message.log = undefined;
       }
-      Object.assign(room, { log, last: first - 1, known: last, isJoined: true, isBack });
+      Object.assign(room, { log, last: first - 1, known: last, isJoined: true, isSlow: false, isBack });
       clearTimeout(room.timer);
       this.#page.cause('');
       this.#sendFirst(room);

@@ -1,5 +1,5 @@
-// GET /cluster, /copies and /events, which the dashboard shows. `Core` is the shipped ToldStore, or an
-// ObservedStore around any other core.
+// GET /cluster, /copies and /events, which the dashboard shows. `Core` is the shipped ToldStore,
+// or an ObservedStore around any other core.
 #pragma once
 
 #include <array>

@@ -18,7 +18,7 @@ function recordedGraphs(title: string, fault: string, experiments: Experiment[])
     const graph = (unit: string, lines: Record<string, number[] | undefined>) => ({
       title: split ? `${unit}, by node` : unit,
       lines: (split ? NODES : ["all nodes"]).map((name) => ({
-        name,
+        name: split ? `n${name}` : name,
         values: lines[split ? `node-${name}` : "consensus"] ?? times.map(() => 0), // a node without errors has no line
       })),
     });
@@ -41,7 +41,9 @@ function recordedGraphs(title: string, fault: string, experiments: Experiment[])
     ],
     chart,
     draw: (state) => [plot(chart(state), WIDTH)],
-    caption: () => "Recorded from a real cluster. To read values, point at a graph, or select it and press ← and →.",
+    caption: ({ split }) =>
+      `Recorded from a real cluster${split ? ", whose nodes are n1 to n5" : ""}. ` +
+      "To read values, point at a graph, or select it and press ← and →.",
   };
 }
 

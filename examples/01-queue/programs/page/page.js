@@ -80,7 +80,10 @@ function showOutage(error) {
   const text = `The broker ${error instanceof Refused ? `reports: ${error.message.replace(/\.$/, '')}` : silence}.`;
   showHeadline({ mood: 'bad', text, detail: `${age}Retrying…` });
   document.body.classList.add('silent-broker');
-  for (const section of byId('queues').children) record(section, { at: performance.now(), faults: ['broker silent'] });
+  for (const section of byId('queues').children) {
+    const earlier = histories.get(section)?.at(-1)?.faults ?? []; // or they would be marked again after the outage
+    record(section, { at: performance.now(), faults: [...new Set([...earlier, 'broker silent'])] });
+  }
 }
 
 // ---- Showing ------------------------------------------------------------------------------------

@@ -16,7 +16,7 @@ export async function openLab(context) {
   const pythonCores = {};
   for (const file of ['tools/book/system.toml', ...globSync('examples/*/system.toml')]) {
     const text = readFileSync(file, 'utf8')
-      .replace(/^build_ahead.*/m, '')
+      .replace(/^(build_ahead|\w*simulator) =.*/gm, '')
       .replace('{root}/tools/book/serve', `python3 -m http.server -b 127.0.0.1 -d ${BOOK}`);
     pythonCores[/^name = "(.*)"/m.exec(text)[1]] = /^python = "(.*)"/m.exec(text)?.[1];
     mkdirSync(dirname(`${folder}/${file}`), { recursive: true });

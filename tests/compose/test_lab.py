@@ -21,6 +21,7 @@ READER = os.getuid() or 12345  # root starts these tests as somebody else
 # What an engine in a virtual machine says of itself; all else is asked of the real one.
 ELSEWHERE = """#!/bin/sh
 [ "$1" != info ] || { echo 'docker-desktop []'; exit; }
+[ "$3" != stat ] || [ -z "$REPORTED_OWNER" ] || { echo "$REPORTED_OWNER"; exit; }
 exec "$REAL_DOCKER" "$@"
 """
 
@@ -151,14 +152,25 @@ class LabInAContainer(unittest.TestCase):
             for _ in range(15):
                 self.assertEqual(set(self.states().values()), {"running"})
 
-    def test_the_queue_is_published_by_an_engine_that_is_elsewhere(self):
+    def be_elsewhere(self):
         docker = COPY.parent / "bin/docker"
         docker.parent.mkdir(exist_ok=True)
         docker.write_text(ELSEWHERE)
         docker.chmod(0o755)
         self.environment["REAL_DOCKER"] = shutil.which("docker")
         self.environment["PATH"] = f"{docker.parent}:{os.environ['PATH']}"
+
+    def test_the_queue_is_published_by_an_engine_that_is_elsewhere(self):
+        self.be_elsewhere()
         self.go_through()
+
+    def test_the_volumes_stay_writable_when_docker_desktop_reports_another_owner(self):
+        self.be_elsewhere()
+        self.lab_ok("--container", "run", "rm", "-f", ".lab/owner", ".lab/probe", "build/probe")
+        for reported, user in [(0, 0), (READER, READER), (0, READER)]:
+            self.environment["REPORTED_OWNER"] = f"{reported}:{reported}"
+            said = self.lab_ok("--container", "run", "bash", "-c", "touch .lab/probe build/probe && id -u")
+            self.assertEqual(int(said), user)
 
     def in_foreground(self, **streams) -> subprocess.Popen:
         self.port = free_port()

@@ -2,10 +2,12 @@
 
 import json
 import re
+import shutil
 import signal
+import socket
 import subprocess
 
-from labtest import ROOT, wait_for
+from labtest import ROOT, free_port, wait_for
 from machine import Machine
 
 # $STATE is a folder: image holds the labels of the image, running says that the container runs,
@@ -31,7 +33,9 @@ case "$1 $2" in
       */status*) [ -e "$STATE/used" ] ;;
       *missing_rows*) printf %s "$LACKS" ;;
       *'cat >'*) cat >"$STATE/copy" ;;
-      *stat*) echo 501:20 ;;
+      *readlink*) cat "$STATE/owner" 2>/dev/null ;;
+      *chown*) echo "${!#}" >"$STATE/owner" ;;
+      *stat*) echo "${OWNER:-501:20}" ;;
       *kill*) rm -f "$STATE/inside-goes-on" ;;
     esac ;;
 esac
@@ -344,13 +348,17 @@ class Elsewhere(ContainerMachine):
         forwarded = [f"127.0.0.1:{port}:{port}" for port in editor["forwardPorts"]]
         self.assertEqual(sorted(self.published()), forwarded)
 
-    def test_the_dev_container_has_every_package_set_that_lab_test_needs(self):
+    def test_the_dev_container_has_every_package_set_that_lab_test_and_the_book_need(self):
         """It has no sudo, so ./lab cannot install a missing one."""
         more = re.search(r'"MORE": "(.*?)"', (ROOT / ".devcontainer/devcontainer.json").read_text())[1]
         base = re.search(r"image\.sh ([a-z ]+)\n", (ROOT / "Dockerfile").read_text())[1]
         script = "LAB_ROOT=.; . tools/setup/sets.sh; sets_of test; sets_of test lint; sets_of book build"
-        needed = subprocess.check_output(["bash", "-c", script], cwd=ROOT, text=True).split()
-        self.assertIn("clang", needed)
+        script += "; . tools/setup/early.sh; set -f; while read -r command; do sets_of $command; done"
+        pages = [*ROOT.glob("src/**/*.md"), *ROOT.glob("src/generated/**/*.txt"), *ROOT.glob("recipes/*.md")]
+        book = "\n".join(page.read_text() for page in pages)
+        commands = "".join(set(re.findall(r"(?m)^(?:\$ )?\./lab (.*\n)", book)))
+        needed = subprocess.check_output(["bash", "-c", script], cwd=ROOT, input=commands, text=True).split()
+        self.assertLess({"clang", "proxy", "kafka"}, set(needed))
         self.assertEqual(set(needed) - {*more.split(), *base.split()}, set())
 
     def test_a_moved_port_is_published_where_it_is(self):
@@ -368,6 +376,24 @@ class Elsewhere(ContainerMachine):
     def test_the_reader_is_who_owns_the_folder_as_the_engine_sees_it(self):
         self.ok("sim", "queue")
         self.assertIn("--user 501:20 ", self.inside())
+
+    def test_the_user_stays_when_docker_desktop_reports_root_as_the_owner(self):
+        for reported, user in [("0:0", "0:0"), ("1000:1000", "1000:1000"), ("0:0", "1000:1000")]:
+            self.environment["OWNER"] = reported
+            self.ok("sim", "queue")
+            self.assertIn(f"--user {user} ", self.inside())
+
+    def test_mirrored_networking_is_named_and_its_closed_ports_do_not_hang_up(self):
+        """Like a closed port in that mode of WSL, a listener with a full backlog never replies."""
+        (self.bin / "timeout").symlink_to(shutil.which("timeout"))
+        port = free_port()
+        self.enterContext(socket.create_server(("127.0.0.1", port), backlog=0))
+        self.enterContext(socket.create_connection(("127.0.0.1", port)))
+        for mode in ("nat", "mirrored"):
+            self.stub("wslinfo", f"echo {mode}")
+            command = ["timeout", "100", self.root / "lab", "--yes", "up", "queue", f"--port=queue={port}"]
+            done = subprocess.run(command, env=self.environment, text=True, capture_output=True, check=True)
+            self.assertEqual("mirrored networking" in done.stderr, mode == "mirrored")
 
     def test_an_engine_without_root_is_elsewhere_too(self):
         self.environment["ENGINE"] = "Linux [name=rootless]"

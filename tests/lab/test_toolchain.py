@@ -165,7 +165,7 @@ class Advice(OtherLinux):
 
     def test_the_tarball_is_offered_where_there_is_one_that_runs(self):
         (self.root / "book.toml").write_text('[output.html]\ngit-repository-url = "https://example.org/course/"\n')
-        for machine, offered in [("x86_64", True), ("aarch64", False)]:
+        for machine, offered in [("x86_64", True), ("aarch64", True), ("riscv64", False)]:
             self.stub("uname", f'case $1 in -m) echo {machine} ;; *) echo Linux ;; esac')
             self.assertEqual("https://example.org/course/releases" in self.lab("up").stderr, offered)
 

@@ -49,9 +49,10 @@ advise_packages() { # advise_packages ROWS
 advise_tarball() { # advise_tarball SET...
   local page
   page=$(release_page)
-  [ -n "$page" ] && [ "$(uname -m)" = x86_64 ] || return 0
+  [ -n "$page" ] || return 0
+  case $(uname -m) in x86_64 | aarch64) ;; *) return 0 ;; esac
   case " $* " in *' unit '* | *' package '* | *' nats '* | *' etcd '* | *' recipes '*) return 0 ;; esac
-  mend+=("- Download the prebuilt course (x86-64, glibc 2.34, GCC 12's libstdc++; C++ exercises only in the"
+  mend+=("- Download the prebuilt course (needs glibc 2.34 and GCC 12's libstdc++; C++ exercises only in the"
     "  browser): $page")
 }
 

@@ -89,6 +89,8 @@ ensure_image() { # ensure_image SET...
   [ "$image_made_of" = "$made_of" ] && [ -z "$lacks" ] && return 0
   say "The packages go into a Docker image, $image: 1 GB on disk, 2 GB with the book's playgrounds."
   say "  ($because)"
+  [ -z "$(release_page)" ] ||
+    say "A release's image needs no compiling, but checks C++ answers only in the book's pages: $(release_page)"
   ask "Build it?" || fail "nothing was installed." "Run the command again when you are ready."
   # shellcheck disable=SC2086  # lists of names
   step "Building the image $image" build_image $image_sets $lacks ||
@@ -134,12 +136,25 @@ start_container() {
     --mount "type=volume,source=$container-build,target=$seen_at/build" \
     --mount "type=volume,source=$container-npm,target=$seen_at/node_modules" \
     ${places[@]+"${places[@]}"} "$image" bash -c 'sleep infinity & wait' 2>&1) ||
-    fail "the container could not be started: $words"
+    fail "the container could not be started: $words" \
+      "If this folder could not be mounted, move it into your home directory: by default, Colima shares no other."
   # Whoever held this lock, or was next, is gone with the container before.
   docker exec "$container" rm -f "$seen_at/.lab/setup.lock" "$seen_at/.lab/setup.next"
+  choose_owner || fail "the container could not be started: its volumes cannot be written to." \
+    "Nothing was run. Docker's disk may be full: docker system df shows what uses it."
+}
+
+# Chooses the user of all commands in this container, and gives that user whatever another user left in the volumes.
+# Docker Desktop reports root as the folder's owner at random, so root never replaces an earlier choice.
+choose_owner() {
+  local owner
+  owner=$(folder_owner)
+  [ "$owner" != 0:0 ] || owner=$(owner_inside)
   # PostgreSQL does not run under a user id that has no name.
   docker exec --user root "$container" bash -c 'id "$0" || useradd --no-log-init --uid "$0" reader' \
-    "$(owner_inside | cut -d : -f 1)" >/dev/null 2>&1
+    "${owner%:*}" >/dev/null 2>&1
+  docker exec --user root "$container" bash -c 'ln -sfn "$0" .lab/owner &&
+    find .lab build node_modules ! -uid "${0%:*}" -exec chown --no-dereference "$0" {} +' "$owner"
 }
 
 remove_container() {
@@ -174,12 +189,16 @@ ensure_container() { # ensure_container SET...
 
 # Who owns the files of this folder, seen from inside. Where ids are the same inside and outside it
 # is the reader; elsewhere the engine has its own mapping, which shows at the folder.
-owner_inside() {
+folder_owner() {
   if engine_is_here; then
     printf '%s:%s\n' "$(id -u)" "$(id -g)"
   else
     docker exec "$container" stat -c %u:%g "$seen_at"
   fi
+}
+
+owner_inside() { # the user that choose_owner has stored
+  if engine_is_here || ! docker exec "$container" readlink .lab/owner; then folder_owner; fi
 }
 
 pass_on() { # pass_on SIGNAL: Docker does not, when there is no terminal

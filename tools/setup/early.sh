@@ -45,7 +45,18 @@ find_book_port() {
     awk '$2 == "book" && ($1 == "system" || $1 == "moved") { port = $3 } END { print port }')
 }
 
-answers() { (exec 3<>"/dev/tcp/127.0.0.1/$1") 2>/dev/null; }
+# With WSL's mirrored networking, a connection to a closed port can hang for two minutes.
+answers() {
+  local limit=()
+  ! command -v timeout >/dev/null || limit=(timeout 1) # macOS has no such program
+  ${limit[@]+"${limit[@]}"} bash -c "exec 3<>/dev/tcp/127.0.0.1/\$0" "$1" 2>/dev/null
+}
+
+warn_of_mirrored_networking() {
+  [ "$(wslinfo --networking-mode 2>/dev/null)" = mirrored ] || return 0
+  say "WSL uses mirrored networking, so a request to a stopped node may hang for two minutes before it fails."
+  say "To avoid that, remove networkingMode=mirrored from %UserProfile%\\.wslconfig, and run: wsl.exe --shutdown"
+}
 
 refuse_used_port() { # refuse_used_port SYSTEM PORT; the system is empty for ./lab run
   answers "$2" || return 0

@@ -67,6 +67,25 @@ for (const browser of ['Chromium', 'Firefox']) {
   });
 }
 
+test('only Safari is warned that its storage expires, and is asked to keep it', TIMEOUT, async (context) => {
+  for (const [product, isWarned] of [
+    ['Version/18.0', true],
+    ['Chrome/140.0', false],
+  ]) {
+    const page = await inChromium(context);
+    await page.addInitScript((value) => {
+      Object.defineProperty(navigator, 'userAgent', { value });
+      navigator.storage.persist = async () => {
+        window.wasAsked = true;
+        return false;
+      };
+    }, `Mozilla/5.0 AppleWebKit/605.1.15 ${product} Safari/605.1.15`);
+    const { host } = await openEditor(site, tabOf(page), 'two-clocks', 'typescript');
+    assert.equal(await page.locator(host).getByText('may delete your work').isVisible(), isWarned);
+    assert.equal(await page.evaluate(() => 'wasAsked' in window), isWarned);
+  }
+});
+
 test('a C++ compile error or endless loop names its line, and a crash its function', TIMEOUT, async (context) => {
   const { check, solution } = await openEditor(site, tabOf(await inChromium(context)), 'raft', 'c++');
   const inElection = (code) => check(edited(solution, 'start_election() {', `$& ${code}`));

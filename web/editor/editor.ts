@@ -9,6 +9,7 @@ import { type Exercise, hasCluster, isWorkload, LANGUAGES, type Language, SANDBO
 import { fullWindowButton, revealResults, setBeside } from "./full_window.ts";
 import { inWordsOf, recordingOf } from "./replay.ts";
 import { Report } from "./report.ts";
+import { MAY_EXPIRE } from "./storage.ts";
 import { Workspace } from "./workspace.ts";
 
 const KEYS = "Ctrl+Enter checks, and Ctrl+Space completes. Esc, then Tab, leaves the editor.";
@@ -18,6 +19,8 @@ const ABOUT: Record<Language, string> = {
   "c++": "C++ needs clang: a 32 MB download and about 1 GB of memory.",
 };
 const UNSAVED = "This browser cannot save your work. Download it before you leave the page.";
+const EXPIRY =
+  'This browser may delete your work after seven days away. Before a break, use "Export my work" on the front page.';
 const NOT_CHECKED = "Your code was not checked, and it is unchanged.";
 const PLUMBING = /^(driver|calls)\./; // support files that a reader has no use for
 const LISTED_TYPE_ERRORS = 5;
@@ -104,6 +107,7 @@ export class Editor {
     );
     this.#results.append(this.#report.element);
     frame.append(header, this.#code, tools, this.#versions, this.#note, this.#hints, this.#results);
+    if (MAY_EXPIRE) this.#note.before(element("p", { className: "ex-note ex-urgent" }, EXPIRY));
     parent.replaceChildren(frame);
     this.#showTask();
   }

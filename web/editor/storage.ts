@@ -2,11 +2,15 @@
 
 const BACKUP = /^course-backup\/(\d+)\/(.*)/; // theme/work.js writes these too
 const MAX_BACKUPS = 8; // of each file
+/** Safari, whose engine the other browsers on iOS use too, deletes the storage of a site that is not visited. */
+export const MAY_EXPIRE = /AppleWebKit/.test(navigator.userAgent) && !/Chrome\//.test(navigator.userAgent);
 const changes = new EventTarget();
 const unsaved = new Map<string, string>();
 
 addEventListener("storage", ({ key }) => key && changes.dispatchEvent(new Event(key)));
 addEventListener("beforeunload", (event) => unsaved.size > 0 && event.preventDefault());
+// Safari may refuse, so the editor warns in any case. Firefox would interrupt the reader to ask for permission.
+if (MAY_EXPIRE) navigator.storage?.persist?.().catch(() => false);
 
 export function load(key: string): string | null {
   try {

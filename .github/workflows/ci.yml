@@ -75,19 +75,19 @@ jobs:
         with:
           fetch-depth: 0 # the linters and the transcripts read the history
           persist-credentials: false
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         with:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
           generate-run-shell: false
       - id: part
         run: echo "name=${PART%%:*}" >>"$GITHUB_OUTPUT"
-      - uses: actions/cache@v4
+      - uses: actions/cache@v5
         with:
           path: /cache
           key: ${{ steps.part.outputs.name }}-${{ github.sha }}-${{ strategy.job-index }}
           restore-keys: ${{ steps.part.outputs.name }}-
-      - run: ./lab test "$PART" --yes --fail-on-skip --may-lack loop-mount
+      - run: ./lab test "$PART" --yes --fail-on-skip --may-lack loop-mount --may-lack docker # release.yml tests the image
         env:
           HOME: /root # Firefox does not start as root in a home that belongs to the runner's user
 
@@ -128,19 +128,26 @@ jobs:
       fail-fast: false
       matrix:
         runner: [ubuntu-24.04, ubuntu-24.04-arm]
+        way: [native]
+        include:
+          - runner: ubuntu-24.04-arm # what a Mac builds: Debian's compilers on ARM, where warnings are errors
+            way: container
     runs-on: ${{ matrix.runner }}
     timeout-minutes: 60
     steps:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
-      - run: ./lab up --detach --yes
+      - run: ./lab up --detach --yes ${{ matrix.way == 'container' && '--container' || '' }}
       - name: It used neither conda nor a container
+        if: matrix.way == 'native'
         run: test -x build/release/tools/lab/lab && test ! -e .lab/toolchain
       - run: |
           for port in 3000 4100 4201 4301 4401; do
             curl --fail --silent --show-error --output /dev/null "http://127.0.0.1:$port/"
           done
+          curl --fail --silent --show-error --retry 180 --retry-delay 10 --retry-all-errors \
+            --output "$RUNNER_TEMP/queue.wasm" http://127.0.0.1:3000/web/queue.wasm
           ./lab sim queue --seeds 0..9
           ./lab down
 

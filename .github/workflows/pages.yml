@@ -1,10 +1,12 @@
 name: Publish the book
 
+# This runs the book's own checks instead of waiting for CI, where a failure on Kubernetes would block the site.
 on:
-  workflow_run:
-    workflows: [CI]
-    types: [completed]
+  push:
     branches: [main]
+  workflow_run:
+    workflows: [Release]
+    types: [completed]
   workflow_dispatch:
 
 permissions:
@@ -13,11 +15,29 @@ permissions:
 concurrency: pages
 
 jobs:
+  # The site offers only what has been published. Docker is not logged in, so it cannot see a private image.
+  release:
+    runs-on: ubuntu-24.04
+    outputs:
+      addresses: ${{ steps.find.outputs.addresses }}
+    steps:
+      - id: find
+        env:
+          GH_TOKEN: ${{ github.token }}
+          GH_REPO: ${{ github.repository }}
+        run: |
+          tag=$(gh release list --json tagName,isLatest --jq '.[] | select(.isLatest).tagName')
+          [ -n "$tag" ] || exit 0
+          packages=$(gh release view "$tag" --json assets --jq '[.assets[].url | select(endswith(".tar.gz"))] | join(" ")')
+          image=ghcr.io/${GITHUB_REPOSITORY,,}:$tag
+          if ! docker buildx imagetools inspect "$image"; then
+            echo "::warning::The site does not offer $image, which is missing or private."
+            image=
+          fi
+          echo "addresses=${image:+--image $image} $packages" >>"$GITHUB_OUTPUT"
+
   build:
-    # A pull request from a fork can also come from a branch named main.
-    if: >-
-      github.event_name == 'workflow_dispatch' ||
-      (github.event.workflow_run.conclusion == 'success' && github.event.workflow_run.event == 'push')
+    needs: release
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     container: debian:12
@@ -25,18 +45,27 @@ jobs:
       contents: read
       pages: read
     steps:
+      - name: Install Git
+        run: |
+          apt-get update && apt-get install --yes --no-install-recommends ca-certificates git
+          git config --system --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/checkout@v5
         with:
-          ref: ${{ github.event.workflow_run.head_sha }}
+          fetch-depth: 0
           persist-credentials: false
+      - run: ./lab test pages --yes
+      - run: echo "$ADDRESSES" | xargs tools/package/offer src/reference/prerequisites.md
+        env:
+          ADDRESSES: ${{ needs.release.outputs.addresses }}
       - id: pages
-        uses: actions/configure-pages@v5
+        uses: actions/configure-pages@v6
       - run: ./lab book build --yes
         env:
           # The 404 page is served under any path, so it needs the site's own to find its styles and links.
           # So does the link preview.
           MDBOOK_OUTPUT__HTML__SITE_URL: ${{ steps.pages.outputs.base_url }}/
-      - uses: actions/upload-pages-artifact@v4
+          MDBOOK_OUTPUT__HTML__GIT_REPOSITORY_URL: ${{ github.server_url }}/${{ github.repository }}
+      - uses: actions/upload-pages-artifact@v5
         with:
           path: book
 
@@ -51,4 +80,4 @@ jobs:
       url: ${{ steps.deployment.outputs.page_url }}
     steps:
       - id: deployment
-        uses: actions/deploy-pages@v4
+        uses: actions/deploy-pages@v5

@@ -9,7 +9,11 @@ permissions:
 
 jobs:
   package:
-    runs-on: ubuntu-24.04
+    strategy:
+      fail-fast: false
+      matrix:
+        arch: [amd64, arm64]
+    runs-on: ${{ matrix.arch == 'arm64' && 'ubuntu-24.04-arm' || 'ubuntu-24.04' }}
     timeout-minutes: 120
     container:
       image: debian:12 # the oldest supported C library
@@ -28,28 +32,70 @@ jobs:
           echo "The tag is $GITHUB_REF_NAME, and this is $version."
           test "$GITHUB_REF_NAME" = "v${version#lab }"
       - name: Build and test the package
-        run: ./lab test package --yes --fail-on-skip
+        run: ./lab test package --yes --fail-on-skip --may-lack docker # the next job tests the image
       - uses: actions/upload-artifact@v6
         with:
-          name: package
+          name: package-${{ matrix.arch }}
           path: dist/*.tar.gz
           if-no-files-found: error
 
-  publish:
+  image:
     needs: package
+    strategy:
+      fail-fast: false
+      matrix:
+        arch: [amd64, arm64]
+    runs-on: ${{ matrix.arch == 'arm64' && 'ubuntu-24.04-arm' || 'ubuntu-24.04' }}
+    timeout-minutes: 30
+    permissions:
+      contents: read
+      packages: write
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/download-artifact@v7
+        with:
+          name: package-${{ matrix.arch }}
+          path: dist
+      - name: Build and test the image
+        run: |
+          tools/package/image dist/*.tar.gz course
+          LAB_IMAGE=course tests/run_unittest discover -s tests/package -p test_image.py
+      - name: Push the image
+        env:
+          GH_TOKEN: ${{ github.token }}
+        run: |
+          image=ghcr.io/${GITHUB_REPOSITORY,,}:$GITHUB_REF_NAME-${{ matrix.arch }}
+          docker login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<<"$GH_TOKEN"
+          docker tag course "$image"
+          docker push "$image"
+
+  publish:
+    needs: image
     runs-on: ubuntu-24.04
     permissions:
       contents: write
+      packages: write
     steps:
       - uses: actions/download-artifact@v7
         with:
-          name: package
-      - name: Attach the package to the tag's release
+          pattern: package-*
+          merge-multiple: true
+      - name: Give both images one name, and attach the packages to the tag's release
         env:
           GH_TOKEN: ${{ github.token }}
           GH_REPO: ${{ github.repository }}
         run: |
+          image=ghcr.io/${GITHUB_REPOSITORY,,}:$GITHUB_REF_NAME
+          docker login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<<"$GH_TOKEN"
+          docker buildx imagetools create --tag "$image" "$image-amd64" "$image-arm64"
+          files=$GITHUB_SERVER_URL/$GITHUB_REPOSITORY/blob/$GITHUB_REF_NAME
+          cat >notes.md <<NOTES
+          See the [changelog]($files/CHANGELOG.md).
+          The [Docker image]($files/src/reference/prerequisites.md#a-prebuilt-image) is \`$image\`.
+          The image and the packages check C++ answers only in the book's pages.
+          NOTES
           sha256sum -- *.tar.gz >SHA256SUMS
-          gh release view "$GITHUB_REF_NAME" ||
-            gh release create "$GITHUB_REF_NAME" --verify-tag --notes "See CHANGELOG.md in the package."
+          gh release view "$GITHUB_REF_NAME" || gh release create "$GITHUB_REF_NAME" --verify-tag --notes-file notes.md
           gh release upload "$GITHUB_REF_NAME" --clobber ./*.tar.gz SHA256SUMS

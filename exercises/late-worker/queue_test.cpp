@@ -76,6 +76,12 @@ TEST(LateWorker, ACompletedTaskHasNoHolder) {
                        "The task is gone, so it has no current lease.");
 }
 
+TEST(LateWorker, AQueueThatDoesNotExistHasNoHolders) {
+  Broker broker;
+  broker.send<Refused>("Bob acks task 70 of \"videos\"", Ack{"videos", {{70}, {1, 70}}}, "Refused",
+                       "Nobody has used that queue, so it has no leases.");
+}
+
 TEST(LateWorker, ATokenFitsOnlyItsOwnTask) {
   Broker broker;
   auto leased = broker.gets_in_order("Ann", broker.enqueue_photos(2), {.max = 2});

@@ -128,6 +128,13 @@ TEST(WorkerDies, AnAckOfATaskThatDoesNotExistIsRejected) {
   broker.ack_is_refused(delivery, Refusal::no_such_task, "There has never been such a task.");
 }
 
+TEST(WorkerDies, AnAckToAQueueThatDoesNotExistIsRejected) {
+  Broker broker;
+  broker.gets("Ann", broker.enqueue("owl.jpg"));
+  broker.is_refused("Bob acks task 70 of \"videos\"", Ack{"videos", {{70}, {1, 70}}},
+                    Refusal::no_such_task, "Nobody has used that queue, so it has no tasks.");
+}
+
 TEST(WorkerDies, ALateAckStillFindsItsTask) {
   Broker broker;
   const auto leased = broker.gets_in_order("Ann", broker.enqueue_photos(2), {.max = 2});

@@ -4,7 +4,6 @@
 #include <chrono>
 #include <variant>
 
-#include "core/digest.hpp"
 #include "core/overloaded.hpp"
 
 namespace queue {
@@ -17,19 +16,15 @@ void Queue::step(const core::Now& now, const Input& input, Ready& ready) noexcep
   ready.replies.push_back({request->session, request->request, answer_to(now, request->command)});
 }
 
-// ANCHOR: answer_to
 Result Queue::answer_to(const core::Now& now, const Command& command) {
   return std::visit(core::Overloaded{
                         [&](const Enqueue& enqueue) { return on_enqueue(enqueue); },
                         [&](const Lease& lease) { return on_lease(now, lease); },
-                        // ANCHOR: exercise-hand-out-answer_to
-                        [](const Ack&) { return Result(Done{}); },  // the task is already gone
-                        // ANCHOR_END: exercise-hand-out-answer_to
+                        [&](const Ack& ack) { return on_ack(ack); },
                         [](const auto&) { return Result(Refused{Refusal::bad_request}); },
                     },
                     command);
 }
-// ANCHOR_END: answer_to
 
 Result Queue::on_enqueue(const Enqueue& command) {
   Enqueued enqueued;
@@ -57,12 +52,10 @@ Result Queue::on_lease(const core::Now& now, const Lease& command) {
 }
 // ANCHOR_END: on_lease
 
-std::uint64_t Queue::digest() const {
-  core::Digest digest;
-  for (const auto& [name, tasks] : queues_) {
-    for (const Task& task : tasks) digest.add(name).add(task.id).add(task.payload);
-  }
-  return digest.add(next_task_).value();
+Result Queue::on_ack([[maybe_unused]] const Ack& command) {
+  // ANCHOR: exercise-hand-out-on_ack
+  return Done{};  // the task is already gone
+  // ANCHOR_END: exercise-hand-out-on_ack
 }
 
 }  // namespace queue

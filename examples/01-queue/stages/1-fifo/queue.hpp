@@ -28,7 +28,6 @@ class Queue {
 
   void step(const core::Now& now, const Input& input, Ready& ready) noexcept;
   std::optional<core::Instant> next_timeout() const { return {}; }  // it needs no timer
-  std::uint64_t digest() const;
   core::Violation check_invariants(bool) const { return {}; }
 
  private:
@@ -40,6 +39,7 @@ class Queue {
   Result answer_to(const core::Now& now, const Command& command);
   Result on_enqueue(const Enqueue& command);
   Result on_lease(const core::Now& now, const Lease& command);
+  Result on_ack(const Ack& command);
 
   std::map<std::string, std::deque<Task>> queues_;  // oldest task first
   TaskId next_task_{1};

@@ -3,7 +3,6 @@
 #include <chrono>
 #include <variant>
 
-#include "core/digest.hpp"
 #include "core/overloaded.hpp"
 
 namespace queue {
@@ -57,13 +56,5 @@ Result Queue::on_ack(const Ack& command) {
   return was_there ? Result(Done{}) : Result(Refused{Refusal::no_such_task});
 }
 // ANCHOR_END: on_lease-to-on_ack
-
-std::uint64_t Queue::digest() const {
-  core::Digest digest;
-  for (const auto& [id, task] : tasks_) {
-    digest.add(id).add(task.queue).add(task.payload).add(task.held_until);
-  }
-  return digest.add(next_task_).add(next_lease_).value();
-}
 
 }  // namespace queue

@@ -4,7 +4,6 @@
 #include <chrono>
 #include <variant>
 
-#include "core/digest.hpp"
 #include "core/overloaded.hpp"
 
 namespace queue {
@@ -173,18 +172,6 @@ Result Queue::on_drop_dead(const DropDead& command) {
   if (!is_dead(command.queue, command.task)) return Refused{Refusal::not_failed};
   tasks_.erase(command.task);
   return Done{};
-}
-
-std::uint64_t Queue::digest() const {
-  core::Digest digest;
-  for (const auto& [id, task] : tasks_) {
-    digest.add(id).add(task.queue).add(task.payload).add(task.until);
-    // ANCHOR: exercise-late-worker-digest
-    digest.add(task.token.incarnation).add(task.token.number);
-    // ANCHOR_END: exercise-late-worker-digest
-    digest.add(std::uint64_t{task.attempts}).add(static_cast<std::uint64_t>(task.state));
-  }
-  return digest.add(next_task_).add(next_lease_).value();
 }
 
 }  // namespace queue

@@ -5,7 +5,6 @@
 #include <chrono>
 #include <variant>
 
-#include "core/digest.hpp"
 #include "core/overloaded.hpp"
 
 namespace queue {
@@ -277,16 +276,6 @@ void Queue::apply_one(const TaskRetried& record) {
   task.state = TaskState::pending;
   task.attempts = 0;
   task.until = {};
-}
-
-std::uint64_t Queue::digest() const {
-  core::Digest digest;
-  for (const auto& [id, task] : tasks_) {
-    digest.add(id).add(task.queue).add(task.payload).add(task.until);
-    digest.add(task.token.incarnation).add(task.token.number);
-    digest.add(std::uint64_t{task.attempts}).add(static_cast<std::uint64_t>(task.state));
-  }
-  return digest.add(next_task_).add(next_lease_).value();
 }
 
 }  // namespace queue

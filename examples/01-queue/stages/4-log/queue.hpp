@@ -29,7 +29,6 @@ class Queue {
 
   void step(const core::Now& now, const Input& input, Ready& ready) noexcept;
   std::optional<core::Instant> next_timeout() const { return {}; }  // it needs no timer
-  std::uint64_t digest() const;
   core::Violation check_invariants(bool) const { return {}; }
 
  private:

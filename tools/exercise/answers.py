@@ -99,7 +99,7 @@ class Answer:
         return self.command() + [word for setting in settings for word in ("--set", setting)]
 
     def advisory_simulator(self) -> list[str]:
-        return [*self.command(), "--advisory"]
+        return [*self.simulator(), "--advisory"]
 
     def cmake(self) -> str:
         """Declares a C++ answer's targets. See lab_answer in exercises/CMakeLists.txt."""

@@ -154,7 +154,7 @@ export async function replaySeed(task: Task, core: Core, seed: number, host: Run
 
 /** Answers that were correct before this promise was checked must still pass. Returns whether it warned. */
 async function warnOfAdvisory({ step }: Task, core: Core, host: Host): Promise<boolean> {
-  const execute = (...args: string[]) => host.execute({ core, args: [...args, "--advisory"] });
+  const execute = (...args: string[]) => host.execute({ core, args: [...args, "--advisory", ...settingsOf(step)] });
   const last = Math.ceil(step.seeds / SAMPLE) - 1;
   const failure = failureOfSeeds(await execute("sim", "--seeds", `0..${last}`, "--first", "--json"));
   if (!failure) return false;
@@ -165,7 +165,7 @@ async function warnOfAdvisory({ step }: Task, core: Core, host: Host): Promise<b
   }
   host.warned({
     title: `Warning: your answer passes, but it breaks ${step.advisory}`,
-    details: `Earlier versions of this exercise had the same bug, so it does not fail the check.\n\n${details}`,
+    details: `Earlier versions of this exercise accepted this, so it does not fail the check.\n\n${details}`,
   });
   return true;
 }

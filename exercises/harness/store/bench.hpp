@@ -66,6 +66,10 @@ class Bench {
     return last_request_;
   }
 
+  std::optional<Result> reply_to(std::uint64_t request) const {
+    return replies_.contains(request) ? std::optional(replies_.at(request)) : std::nullopt;
+  }
+
   /// About that request's reply so far. `expected` may leave out the version: "Written".
   bool expect_reply(std::uint64_t request, const std::string& expected,
                     std::string_view advice) const {
@@ -227,10 +231,6 @@ class Bench {
         },
         command);
     return text;
-  }
-
-  std::optional<Result> reply_to(std::uint64_t request) const {
-    return replies_.contains(request) ? std::optional(replies_.at(request)) : std::nullopt;
   }
 
   std::string reply_text(std::uint64_t request) const {

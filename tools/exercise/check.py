@@ -15,6 +15,7 @@ from pathlib import Path
 import build
 import commands
 import crashes
+import editors
 import mine
 import progress
 import sources
@@ -122,7 +123,7 @@ def try_answer(exercise: Exercise, seeds: range | None, extra_seeds: range | Non
         print(f"lab: {missing}")
         return NOT_KEPT
     answer = Answer(exercise, commands.MINE / exercise.name)
-    commands.add_editor_files(exercise, answer.folder)
+    editors.add_files(exercise, answer.folder)
     print("checking ..." if build.is_prebuilt() else "building ...", flush=True)
     if error := unreadable(answer) or build.build([answer], answer.own_test_programs).error:
         results.obstacle = re.sub(r"^.*required from.*\n", "", error)  # the compiler's error follows that line
@@ -175,7 +176,7 @@ def warn_of_advisory(answer: Answer, results: Results) -> None:
         return
     results.warning = exercise.solution.advisory
     print(f"\nwarning: your answer passes, but it breaks {exercise.solution.advisory}.\n"
-          "Earlier versions of this exercise had the same bug, so it does not fail the check.\n")
+          "Earlier versions of this exercise accepted this, so it does not fail the check.\n")
     if verdict.crashed:
         print(f"Your code failed: {verdict.crashed}")
         return

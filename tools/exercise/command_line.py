@@ -95,6 +95,8 @@ def read_flags(words: list[str], names: list[str], stage_names: list[str]) -> ar
     what.add_parser("list", help="list the exercises and how long they take")
     one = add("start", "copy the starter code to my/NAME")
     add_language(one, stages.CPP, stages.CPP)
+    about = "start the exercise that follows the one you worked on last"
+    add_language(what.add_parser("next", help=about, description=about), None, "that of your last exercise")
     one = add("check", "check your answer; exits with 0 (passed), 1 (failed), 3 (build error) or 4 (no verdict)")
     add_language(one, None, "that of your files")
     one.add_argument("--watch", action="store_true", help="check again whenever you save")
@@ -169,6 +171,20 @@ def start(exercise: Exercise, over: bool) -> int:
     return status
 
 
+def start_next(names: list[str], language: str | None) -> int:
+    exercise = commands.next_exercise(names, language, commands.MINE)
+    if exercise is None:
+        print("You have solved every exercise. To design a protocol of your own: ./lab new NAME")
+        return 0
+    print(f"Next:  {exercise.title} ({exercise.level}, {exercise.minutes} minutes)")
+    place = commands.MINE / exercise.name
+    if not place.exists():
+        return start(exercise, False)
+    commands.show_start(exercise, place)
+    print("\nYou have already started this exercise, and your code is unchanged.")
+    return 0
+
+
 def check_once(flags: argparse.Namespace) -> int:
     exercise, begun = chosen(flags), commands.begun(flags.name, commands.MINE)
     if begun.language != exercise.language and (flags.folder / begun.files[0]).exists():
@@ -188,6 +204,8 @@ def run(words: list[str]) -> int:
         case "list":
             commands.show_list(exercises)
             return 0
+        case "next":
+            return start_next(list(exercises), flags.language)
         case "start" | "reset":
             return start(chosen(flags), flags.what == "reset")
         case "check":

@@ -3,12 +3,12 @@
 import contextlib
 import os
 import re
-import shutil
 import sys
 import textwrap
 from pathlib import Path
 
 import diffs
+import editors
 import listing
 import stages
 from exercises import ROOT, Exercise, read_exercise, read_exercises
@@ -16,7 +16,6 @@ from exercises import ROOT, Exercise, read_exercise, read_exercises
 # git ignores my/. The transcripts of the book have another folder, so that a reader's is left in peace.
 MINE = Path(os.environ.get("LAB_MINE", ROOT / "my")).absolute()
 mine_shown = "my"  # what messages call it
-EDITOR_FILES = {"tsconfig.json": "tsconfig.json", ".node.d.ts": "node.d.ts.txt"}  # copied from editor/
 SOLVED = ".solved"  # the mark in a folder whose answer was right when it was last checked
 STEP = ".step"  # holds the number of the step that the reader is on
 
@@ -25,7 +24,7 @@ def show_list(exercises: dict[str, Exercise], mine: Path = MINE) -> None:
     for exercise in exercises.values():
         print(f"{exercise.name:14} {exercise.level:9} {exercise.minutes:3} minutes  "
               f"{exercise.title}  {how_far(mine / exercise.name)}".rstrip())
-    print("\nTo start one: ./lab exercise start NAME")
+    print("\nTo start one: ./lab exercise start NAME, or ./lab exercise next")
     for language in stages.LANGUAGES[1:]:
         missing = ", ".join(one.name for one in exercises.values() if language not in one.languages)
         print(f"With --in {language}: all exercises{f' except {missing}' if missing else ''}.")
@@ -75,14 +74,6 @@ def remember_check(exercise: Exercise, passed: bool, mine: Path | None = None) -
             (place / SOLVED).unlink(missing_ok=True)
         elif passed and exercise.step >= exercise.required_steps:
             (place / SOLVED).touch()
-
-
-def add_editor_files(exercise: Exercise, place: Path) -> None:
-    """Lets an editor check TypeScript as Node runs it, unless the reader has a configuration."""
-    if exercise.language == "typescript" and not (place / "tsconfig.json").exists():
-        with contextlib.suppress(OSError):
-            for name, source in EDITOR_FILES.items():
-                shutil.copyfile(Path(__file__).parent / "editor" / source, place / name)
 
 
 def restore_given(exercise: Exercise, place: Path) -> None:
@@ -143,10 +134,30 @@ def start(exercise: Exercise, mine: Path = MINE) -> int:
               f"  ./lab exercise reset {exercise.name}{language}{step_flag(exercise)}")
         return 1
     write_files(exercise.starter(), place)
-    add_editor_files(exercise, place)
+    editors.add_files(exercise, place)
     remember_check(exercise, False, mine)
     show_start(exercise, place)
     return 0
+
+
+def last_change(place: Path) -> int:
+    return max(path.lstat().st_mtime_ns for path in (place, *place.iterdir()))
+
+
+def next_exercise(names: list[str], language: str | None, mine: Path = MINE) -> Exercise | None:
+    """The first unsolved exercise after the one that the reader worked on last, by default in that one's language.
+    `names` are in the order of the book. After its end come the exercises that were skipped."""
+    if started := [name for name in names if (mine / name).is_dir()]:
+        latest = max(reversed(started), key=lambda name: last_change(mine / name))
+        if not (mine / latest / SOLVED).exists():
+            print(f"note: {latest} is not solved yet. To continue it: ./lab exercise check {latest}\n")
+        language = language or begun(latest, mine).language
+        after = names.index(latest) + 1
+        names = names[after:] + names[:after]
+    name = next((name for name in names if not (mine / name / SOLVED).exists()), None)
+    if name is None:
+        return None
+    return at_step(begun(name, mine), None, mine) if name in started else in_language(name, language or stages.CPP)
 
 
 def reset(exercise: Exercise, mine: Path = MINE) -> int:

@@ -12,6 +12,7 @@ import build
 import check
 import commands
 import crashes
+import editors
 import mine
 from answers import BUILD, Answer
 from command_line import language_named
@@ -49,7 +50,7 @@ def new(words: list[str]) -> int:
     if flags.language == CPP and build.is_prebuilt():
         raise Broken("this is a prebuilt package without a compiler. Add --in python or --in typescript.")
     commands.write_files(exercise.starter() | {RECORD: f"{flags.workload}\n"}, place)
-    commands.add_editor_files(exercise, place)
+    editors.add_files(exercise, place)
     print(f"Yours: {commands.shown(place / exercise.main)}\n"
           f'API:   in the book, on the page "The node API" (src/reference/node-api.md)\n'
           f"Check: ./lab sim {flags.workload} --mine {name}")

@@ -1,5 +1,7 @@
 """./lab exercise list, start, hint, solution, reset, with the course's own exercises."""
 
+import os
+import re
 from dataclasses import replace
 from pathlib import Path
 from tempfile import TemporaryDirectory
@@ -74,6 +76,47 @@ class Commands(TestCase):
         self.assertEqual(status, 0)
         self.assertNotIn("Your previous code", said)
         self.assertTrue(self.place.is_dir())
+
+    def next(self, language=None) -> tuple:
+        names = ["hand-out", "worker-dies", "late-worker", "retry"]
+        exercise, _ = words_of(lambda: commands.next_exercise(names, language, self.mine))
+        return exercise and (exercise.name, exercise.language)
+
+    def solve(self, name, language):
+        for earlier in self.mine.rglob("*"):
+            os.utime(earlier, (0, 0))
+        exercise = commands.in_language(name, language)
+        words_of(lambda: commands.start(exercise, self.mine))
+        commands.remember_check(exercise, True, self.mine)
+
+    def test_next_follows_the_latest_work_and_then_returns_to_what_was_skipped(self):
+        self.assertEqual(self.next(), ("hand-out", "c++"))
+        self.solve("retry", "c++")
+        self.solve("worker-dies", "python")
+        self.assertEqual(self.next(), ("late-worker", "python"))
+        self.assertEqual(self.next("typescript"), ("late-worker", "typescript"))
+        self.solve("late-worker", "typescript")
+        self.assertEqual(self.next(), ("hand-out", "typescript"))
+        self.solve("hand-out", "c++")
+        self.assertIsNone(self.next())
+
+    def test_next_returns_to_a_started_exercise_in_its_own_language(self):
+        self.start()
+        self.solve("hand-out", "python")
+        self.assertEqual(self.next(), ("worker-dies", "c++"))
+
+    def test_clangd_is_told_where_every_header_of_a_fresh_starter_is(self):
+        for exercise in {(one.binding, one.links): one for one in EXERCISES.values()}.values():
+            words_of(lambda exercise=exercise: commands.start(exercise, self.mine))
+            place = self.mine / exercise.name
+            folders = [place / path for path in re.findall(r'"-I(.*?)"', (place / ".clangd").read_text())]
+            files = list(place.glob("*pp"))
+            for file in files:
+                for header in re.findall(r'(?m)^#include "(.*?)"', file.read_text()):
+                    found = [(one / header).resolve() for one in (file.parent, *folders) if (one / header).exists()]
+                    self.assertTrue(found, f"{file}: {header}")
+                    if found[0] not in files:
+                        files.append(found[0])
 
     def test_hints_tell_more_one_after_the_other(self):
         said = [words_of(lambda n=n: commands.hint(WORKER_DIES, n))[1] for n in (1, 2, 3)]

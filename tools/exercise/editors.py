@@ -1,0 +1,35 @@
+"""The files that tell a reader's own editor how an answer is compiled."""
+
+import contextlib
+import json
+import os
+from pathlib import Path
+
+from exercises import Exercise
+from stages import CPP, ROOT
+
+TEMPLATES = Path(__file__).parent / "editor"
+SYSTEM_FOLDERS = ("core", "core/machines/kv", "proof", ".", "programs")
+
+
+def add_files(exercise: Exercise, place: Path) -> None:
+    """Keeps a configuration that is already there."""
+    with contextlib.suppress(OSError):  # a read-only folder can still be checked
+        if exercise.language == "typescript" and not (place / "tsconfig.json").exists():
+            (place / "tsconfig.json").write_text((TEMPLATES / "tsconfig.json").read_text())
+            (place / ".node.d.ts").write_text((TEMPLATES / "node.d.ts.txt").read_text())
+        if exercise.language == CPP and not (place / ".clangd").exists():
+            flags = json.dumps(compiler_flags(exercise, place))
+            (place / ".clangd").write_text((TEMPLATES / "clangd.txt").read_text().format(flags=flags))
+
+
+def compiler_flags(exercise: Exercise, place: Path) -> list[str]:
+    """CMake may not have run yet. The paths are relative, so they also work outside the course's container."""
+    harness = ROOT / "exercises/harness"
+    folders = [place, ROOT / "lib"]
+    if exercise.is_workload:
+        folders.append(ROOT / "lib/node")
+    else:
+        folders += [exercise.folder, harness, harness / exercise.harness]
+        folders += [system / name for system in ROOT.glob(f"examples/*-{exercise.system}") for name in SYSTEM_FOLDERS]
+    return ["-std=c++23", *(f"-I{os.path.relpath(one.resolve(), place.resolve())}" for one in folders if one.is_dir())]

@@ -20,7 +20,8 @@ endfunction()
 lab_exercise_objects(harness_main SOURCES harness/main.cpp harness/calls.cpp harness/story.cpp
   LINKS sim child GTest::gtest)
 lab_exercise_objects(harness_no_answer SOURCES harness/no_answer.cpp LINKS core)
-lab_exercise_objects(crash_trace SOURCES harness/crash_trace.cpp harness/sleeps.cpp LINKS ${CMAKE_DL_LIBS})
+lab_exercise_objects(crash_trace SOURCES harness/crash_trace.cpp harness/sleeps.cpp harness/undefined_behavior.cpp
+  LINKS ${CMAKE_DL_LIBS})
 
 # Readers build without our warnings. This target has them, for the linters and for editors.
 function(lab_reference_answer name solution)
@@ -62,42 +63,7 @@ function(lab_harness name)
   set_property(GLOBAL APPEND PROPERTY LAB_HARNESSES ${name})
 endfunction()
 
-# lab_answer(NAME HARNESS FOLDER SOURCES ... [OWN_TESTS ...] [LINKS ...]): mine_NAME, which checks the C++ answer in
-# FOLDER, and mine_NAME_own with the reader's own tests. tools/exercise/build.py writes the calls.
-function(lab_answer name harness folder)
-  cmake_parse_arguments(arg "" "" "SOURCES;OWN_TESTS;LINKS" ${ARGN})
-  foreach(file IN LISTS folder arg_SOURCES arg_OWN_TESTS)
-    if(NOT EXISTS ${file})
-      return()
-    endif()
-  endforeach()
-  set(CMAKE_COMPILE_WARNING_AS_ERROR OFF)
-  set(mine mine_${name})
-  # _code is one translation unit. _files is never built; it tells editors how each file is compiled.
-  foreach(target IN ITEMS ${mine}_code ${mine}_files)
-    add_library(${target} OBJECT EXCLUDE_FROM_ALL ${arg_SOURCES})
-    target_include_directories(${target} BEFORE PUBLIC ${folder})
-    target_link_libraries(${target} PUBLIC ${arg_LINKS} harness_${harness})
-  endforeach()
-  set_target_properties(${mine}_files PROPERTIES UNITY_BUILD OFF)
-  # An index out of range stops the run, and the line tables tell the reader where.
-  target_compile_options(${mine}_code PRIVATE -Og -g1 -D_GLIBCXX_ASSERTIONS)
-
-  set(parts ${mine}_code ${arg_LINKS} harness_${harness})
-  add_executable(${mine} EXCLUDE_FROM_ALL $<TARGET_OBJECTS:crash_trace>)
-  if(TARGET harness_${harness}_tests)  # the workloads have no tests, and their own main()
-    list(APPEND parts harness_main)
-    target_link_libraries(${mine} PRIVATE harness_${harness}_tests)
-  endif()
-  target_link_libraries(${mine} PRIVATE ${parts} ${CMAKE_DL_LIBS})
-  if(arg_OWN_TESTS)
-    add_executable(${mine}_own EXCLUDE_FROM_ALL ${arg_OWN_TESTS})
-    file(GLOB headers ${folder}/*.hpp)  # the fixtures do not include them
-    list(TRANSFORM headers PREPEND --include=)
-    target_compile_options(${mine}_own PRIVATE -O0 -g1 ${headers})
-    target_link_libraries(${mine}_own PRIVATE ${parts} crash_trace)
-  endif()
-endfunction()
+include(answer.cmake)
 
 # An exercise uses its own harness if it has one, and otherwise its system's.
 file(GLOB descriptions */exercise.toml)

@@ -17,9 +17,10 @@ namespace {
 /// A return address may belong to the line after its call, so each is moved back by one, except in
 /// the frame that a signal interrupted.
 [[gnu::noinline]] void print_stack(bool in_handler) {
-  constexpr std::size_t interrupted = 3;  // below this function, the handler and its trampoline
   std::array<void*, 64> frames{};
   const int count = ::backtrace(frames.data(), frames.size());
+  // It follows the handler and its trampoline. A sanitizer's backtrace() adds a frame before those.
+  const std::size_t interrupted = frames[1] == __builtin_return_address(0) ? 3 : 4;
   for (std::size_t i = 0; i < static_cast<std::size_t>(count); ++i) {
     if (!in_handler || i != interrupted) frames[i] = static_cast<char*>(frames[i]) - 1;
   }

@@ -50,7 +50,7 @@ class Exercise(LabTest):
         self.assertIn(EXERCISE.title_of_page, self.exercise("start"))
 
         shown = self.exercise("check", status=1)
-        self.assertIn("promises kept: 2 of 3, in 50 runs", shown)
+        self.assertIn("promises kept: 2 of 3, in 5 runs", shown)
         self.assertTrue(shown.endswith("\nFAILED\n"))
         self.assertRegex(shown, r"broken +no-task-lost, in \d+ runs")
         [replay] = [line.split() for line in shown.splitlines() if "./lab replay" in line]

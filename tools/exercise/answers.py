@@ -21,6 +21,7 @@ SHOWN_SUSPECTS = 3
 class Answer:
     exercise: Exercise
     folder: Path
+    is_debugged: bool = False  # then C++ is not optimized, so that gdb sees every variable
 
     @property
     def is_compiled(self) -> bool:
@@ -101,13 +102,25 @@ class Answer:
     def advisory_simulator(self) -> list[str]:
         return [*self.simulator(), "--advisory"]
 
-    def cmake(self) -> str:
-        """Declares a C++ answer's targets. See lab_answer in exercises/CMakeLists.txt."""
+    @property
+    def uses_compiled_classes(self) -> bool:
+        """Whether it uses a class of a shipped core or of a support library, which may contain a std::deque."""
+        included = {name for file in self.files
+                    for name in re.findall(r'#\s*include\s*["<](\w+)\.hpp', sources.text_of(file))
+                    if name != "messages" and not (file.parent / f"{name}.hpp").exists()}
+        shipped = {file.stem for file in ROOT.glob("examples/*/core/*.cpp")}
+        return bool(self.exercise.links or included & shipped)
+
+    def cmake(self, sanitize: bool = True) -> str:
+        """Declares a C++ answer's targets. See lab_answer in exercises/answer.cmake."""
         exercise = self.exercise
         files = [*(self.folder / name for name in (*exercise.files, *exercise.support)), *self.files]
         compiled = [file for file in dict.fromkeys(files) if file.suffix == ".cpp"]
         words = [self.folder.name, exercise.harness, self.folder, "SOURCES", *compiled, exercise.binding,
-                 "OWN_TESTS", *self.own_tests, "LINKS", *exercise.links]
+                 "OWN_TESTS", *self.own_tests, "LINKS", *exercise.links, *(["SANITIZE"] if sanitize else [])]
+        words += ["OPTIONS", *(["-O0"] if self.is_debugged else [])]
+        if not self.uses_compiled_classes:  # with one element in each block, pop_front() frees that element's memory
+            words += ["-D_GLIBCXX_DEQUE_BUF_SIZE=1"]
         call = f"lab_answer({' '.join(f'[==[{word}]==]' for word in words)})\n"
         is_plain = re.fullmatch(r"[\w/ .-]+", str(self.folder).removeprefix(str(ROOT)))  # CMake interprets ; [ $ etc.
         return call if is_plain else call.replace(str(self.folder), str(self.link))

@@ -12,10 +12,13 @@ import sys
 import tempfile
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
+from typing import TextIO
 
 import commands
+import compiler_warnings
 import crashes
 import progress
+import sources
 from answers import BUILD, HOMES, Answer
 from stages import ROOT
 
@@ -23,6 +26,8 @@ ALONE = ROOT / "tools" / "setup" / "alone"  # no other ./lab builds there meanwh
 STEPS = 4  # to build one answer and its own tests, once the harness is built
 NEEDS_COMPILER = ("C++ answers need a source checkout with a compiler, and this is a prebuilt package.\n"
                   "Clone the repository, or switch language: ./lab exercise reset {name} --in python (or typescript)")
+NO_SANITIZERS = ("note: the sanitizers do not work on this machine, so this check misses most undefined behavior.\n"
+                 "      See src/reference/debugging.md.")
 STORY_LINES = 30
 HANG_SECONDS = 20  # of processor time, for the unit tests or one seed: then it is an endless loop
 
@@ -32,6 +37,12 @@ class Built:
     """What a build came to: empty `error` when it is good, else the first error of the compiler."""
 
     error: str = ""
+    warnings: list[str] = field(default_factory=list)
+    is_sanitized: bool = True
+
+    def print_warnings(self, file: TextIO) -> None:
+        if lines := self.warnings + ([] if self.is_sanitized else [NO_SANITIZERS]):
+            print(*lines, "", sep="\n", file=file, flush=True)
 
 
 @dataclass
@@ -95,7 +106,8 @@ def build(answers: Sequence[Answer], others: Sequence[str] = ()) -> Built:
             print("Waiting for the build of another answer.", file=sys.stderr)
             fcntl.flock(lock, fcntl.LOCK_EX)
         make_homes(in_cpp)
-        commands.write_files({f"{one.folder.name}.cmake": one.cmake() for one in in_cpp}, declarations)
+        sanitize = not in_cpp or can_sanitize()
+        commands.write_files({f"{one.folder.name}.cmake": one.cmake(sanitize) for one in in_cpp}, declarations)
         if words := configured(targets):
             return Built(first_error(words))
         status, words = compiled(targets, max(1, len(answers)))
@@ -103,7 +115,26 @@ def build(answers: Sequence[Answer], others: Sequence[str] = ()) -> Built:
             words = words.replace(str(one.link), str(one.folder))
             if status == 0:
                 keep_programs(one, targets)
-    return Built(first_error(words) if status != 0 else "")
+        if status != 0:
+            return Built(first_error(words))
+        return Built("", [warning for one in in_cpp for warning in warnings_of(one)], sanitize)
+
+
+def can_sanitize() -> bool:
+    """CMake builds the probe if the compiler has the sanitizers. It fails under `ulimit -v` and in some emulators."""
+    probe = BUILD / "exercises" / "sanitizer_probe"
+    if not probe.exists():
+        configure()
+    try:
+        return subprocess.run([probe], capture_output=True, timeout=HANG_SECONDS, check=False).returncode == 0
+    except (OSError, subprocess.TimeoutExpired):
+        return False
+
+
+def warnings_of(answer: Answer) -> list[str]:
+    """Reads what exercises/harness/compile-answer saved when the answer was last compiled."""
+    logs = (BUILD / "exercises" / "CMakeFiles" / f"mine_{answer.folder.name}_code.dir").rglob("*.warnings")
+    return compiler_warnings.warnings_in("".join(map(sources.text_of, logs)), answer.folder, answer.files)
 
 
 def make_homes(answers: Sequence[Answer]) -> None:
@@ -135,8 +166,10 @@ def configured(targets: list[str]) -> str:
     """Runs CMake unless Ninja knows all the targets already. Returns its output if it failed."""
     manifest = BUILD / "build.ninja"
     known = manifest.read_text(errors="replace") if manifest.exists() else ""
-    if all(f"\nbuild {target}:" in known for target in targets):
-        return ""
+    return "" if all(f"\nbuild {target}:" in known for target in targets) else configure()
+
+
+def configure() -> str:
     done = subprocess.run([ALONE, "cmake", "--preset", "release"], cwd=ROOT, capture_output=True, text=True,
                           check=False)
     return done.stdout + done.stderr if done.returncode != 0 else ""
@@ -187,7 +220,7 @@ def run_tests(command: list[str]) -> Tests:
     if done.returncode != (1 if failed else 0):
         tests.crashed = cause_of_exit(done.returncode, done.stderr)
         last = re.match(r"\w+\.(\w+)\n(.*)", done.stdout.rpartition("[ RUN      ] ")[2], re.DOTALL)
-        tests.unfinished, tests.story = (last[1], "\n".join(story_in(last[2]))) if last else ("", "")
+        tests.unfinished, tests.story = (last[1], "\n".join(end_of(story_in(last[2])))) if last else ("", "")
     elif not passed and not failed:
         tests.crashed = "no test ran"
     return tests
@@ -207,6 +240,11 @@ def story_in(output: str) -> list[str]:
     if omitted := set(prints[:-STORY_LINES]):
         lines[prints[0]] = f"    ({len(omitted)} earlier printed lines omitted)"
     return [line for at, line in enumerate(lines) if at not in omitted or at == prints[0]]
+
+
+def end_of(story: list[str]) -> list[str]:
+    omitted = len(story) - STORY_LINES
+    return [f"({omitted} earlier lines omitted)", *story[omitted:]] if omitted > 1 else story
 
 
 def first_failure(words: str) -> str:

@@ -87,9 +87,24 @@ def check(exercise: Exercise, seeds: range | None = None, results: Results | Non
         commands.remember_check(exercise, status == 0)
     else:
         print(f"\n{NOT_RECORDED}")
+    if status == NOT_KEPT and not results.obstacle:
+        print(f"\nTo step through your code in a debugger:\n  {debug_line(exercise, results, seeds or extra_seeds)}")
     warning = f", with a warning: it breaks {results.warning}" if results.warning else ""
     print(f"\nPASSED{warning}" if status == 0 else "\nFAILED")
     return status
+
+
+def debug_line(exercise: Exercise, results: Results, unusual_seeds: range | None) -> str:
+    """That command finds the failure by itself, but only in the tests and the usual seeds."""
+    name = exercise.name if commands.mine_shown == "my" else shlex.quote(str(commands.MINE / exercise.name))
+    tests_pass = results.tests and results.tests.good
+    seed = failing_seed(results.verdict) if unusual_seeds and results.verdict and tests_pass else None
+    return f"./lab exercise debug {name}{commands.step_flag(exercise)}" + ("" if seed is None else f" --seed {seed}")
+
+
+def failing_seed(verdict: build.Verdict) -> int | None:
+    crashed = re.match(r"seed (\d+): ", verdict.errors)
+    return int(crashed[1]) if crashed else int(first_run(verdict)["seed"]) if verdict.first else None
 
 
 def check_as_json(exercise: Exercise, seeds: range | None, extra_seeds: range | None) -> int:
@@ -116,19 +131,29 @@ def check_as_json(exercise: Exercise, seeds: range | None, extra_seeds: range | 
     return status
 
 
-def try_answer(exercise: Exercise, seeds: range | None, extra_seeds: range | None, results: Results) -> int:
+def prepare(answer: Answer, results: Results) -> int:
+    """Builds the answer, and prints its error or its warnings. Returns 0 if it can run, and otherwise the exit code."""
+    exercise = answer.exercise
     commands.restore_given(exercise, commands.MINE / exercise.name)
     if missing := mine.missing_in(commands.MINE, exercise.name, exercise):
         results.obstacle = missing
         print(f"lab: {missing}")
         return NOT_KEPT
-    answer = Answer(exercise, commands.MINE / exercise.name)
     editors.add_files(exercise, answer.folder)
     print("checking ..." if build.is_prebuilt() else "building ...", flush=True)
-    if error := unreadable(answer) or build.build([answer], answer.own_test_programs).error:
+    built = build.Built(error) if (error := unreadable(answer)) else build.build([answer], answer.own_test_programs)
+    if error := built.error:
         results.obstacle = re.sub(r"^.*required from.*\n", "", error)  # the compiler's error follows that line
         print(f"It does not build:\n\n{error}")
         return mine.DOES_NOT_BUILD
+    built.print_warnings(sys.stdout)
+    return 0
+
+
+def try_answer(exercise: Exercise, seeds: range | None, extra_seeds: range | None, results: Results) -> int:
+    answer = Answer(exercise, commands.MINE / exercise.name)
+    if status := prepare(answer, results):
+        return status
     tests = results.tests = try_tests(answer.tests(), answer, "unit tests", results) if exercise.test else build.Tests()
     for own in answer.own_test_programs if tests.good else []:
         tests = results.tests = try_tests([str(answer.executable(own)), "test"], answer, "your own tests", results)

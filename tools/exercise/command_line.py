@@ -13,6 +13,7 @@ from pathlib import Path
 import build
 import check
 import commands
+import debug
 import export
 import grade
 import mine
@@ -39,6 +40,12 @@ def seeds_in(word: str) -> range:
     return seeds
 
 
+def seed_in(word: str) -> int:
+    if not re.fullmatch("[0-9]{1,18}", word):
+        raise argparse.ArgumentTypeError("expected the number of one seed, such as 14")
+    return int(word)
+
+
 def extra_seeds_in(word: str) -> range:
     seeds = seeds_in(word)
     return seeds if ".." in word else range(FIRST_EXTRA_SEED, FIRST_EXTRA_SEED + len(seeds))
@@ -63,6 +70,14 @@ def add_seeds(one: argparse.ArgumentParser) -> None:
                      help="simulate these seeds instead of the usual ones, so a wrong answer may pass")
     one.add_argument("--extra-seeds", type=extra_seeds_in, metavar="N|A..B",
                      help=f"simulate these seeds after the usual ones; N seeds begin at {FIRST_EXTRA_SEED}")
+
+
+def add_debugging(one: argparse.ArgumentParser) -> None:
+    which = one.add_mutually_exclusive_group()
+    which.add_argument("--test", metavar="NAME", help="debug this unit test instead of the first failure")
+    which.add_argument("--seed", type=seed_in, metavar="N", help="debug the whole run of this seed instead")
+    one.add_argument("--node", type=int, metavar="N", help="in Python and TypeScript: run only this node")
+    one.add_argument("--vscode", action="store_true", help="print a launch.json instead of starting a debugger")
 
 
 def add_grading(one: argparse.ArgumentParser, names: list[str]) -> None:
@@ -102,6 +117,7 @@ def read_flags(words: list[str], names: list[str], stage_names: list[str]) -> ar
     one.add_argument("--watch", action="store_true", help="check again whenever you save")
     one.add_argument("--json", action="store_true", help="print the result as one line of JSON")
     add_seeds(one)
+    add_debugging(add("debug", "step through the failing test or run in gdb, pdb or Node's inspector"))
     about = "for teachers: check every student's answers. This runs their code with your permissions, in no sandbox"
     add_grading(what.add_parser("grade", help=about, description=about), names)
     one = add("hint", "show one of three increasingly specific hints")
@@ -210,6 +226,8 @@ def run(words: list[str]) -> int:
             return start(chosen(flags), flags.what == "reset")
         case "check":
             return watch.watch(flags.folder, lambda: check_once(flags)) if flags.watch else check_once(flags)
+        case "debug":
+            return debug.debug(chosen(flags), flags.test, flags.seed, flags.node, flags.vscode)
         case "grade":
             options = grade.Options(flags.step, flags.seeds, flags.extra_seeds, flags.timeout)
             return grade.grade(flags.handed_in, [exercises[name] for name in flags.exercises], options, flags.out)

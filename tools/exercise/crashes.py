@@ -1,5 +1,6 @@
 """Explains why a reader's code stopped: the error, the line at which it crashed or got stuck, and its last prints."""
 
+import linecache
 import os
 import re
 import subprocess
@@ -14,9 +15,12 @@ from stages import ROOT, Broken
 
 SHOWN_FRAMES = 3
 SHOWN_PRINTS = 12
+LOOK_BACK_BYTES = range(0, 512, 8)  # see is_closing_brace()
 STACK = r"(?m)^stack trace:$|KEYBOARD_INTERRUPT: .*"  # from crash_trace.cpp and preload/, or from Node's SIGINT
 # From lib/child/core_process.cpp and lib/system/reader_core.hpp.
 HOST_ERROR = r"(?m)^(?:seed \d+: )?error: (?:the core|your code) (?:`.*?` )?(.*(?:\n  .*)*)"
+DESTROYED = "destroyed at:\n"  # from undefined_behavior.cpp
+UNDEFINED = r"(?m)^={20,}$|^AddressSanitizer:|undefined behavior: "  # begins such a report
 OUR_LINE = r"\| |\[[ =A-Z-]{10}\]|\s*\d+\.\d{6}s "  # of a test's story, GoogleTest or a transcript
 ADVICE = {
     "ERR_MODULE_NOT_FOUND": 'Node needs the whole name of a file: import { x } from "./helper.ts".',
@@ -36,21 +40,38 @@ class Stalled(Broken):
 
 def native_stack(command: list[str]) -> str:
     """Runs a C++ program again with exercises/harness/crash_trace.cpp switched on. Returns what its last step printed,
-    and then FILE:LINE for each frame of its last stack trace, innermost first."""
-    done = subprocess.run(command, env={**os.environ, "LAB_CRASH_TRACE": "1"}, stdout=subprocess.PIPE,
+    and then FILE:LINE for each frame of its last stack trace, innermost first. After a use after free, DESTROYED and
+    the frames that freed the memory follow."""
+    linecache.clearcache()  # --watch checks edited files
+    tracing = {"LAB_CRASH_TRACE": "1", "ASAN_OPTIONS": "malloc_context_size=60"}
+    done = subprocess.run(command, env=os.environ | tracing, stdout=subprocess.PIPE,
                           stderr=subprocess.STDOUT, text=True, errors="replace", check=False)
     before, _, trace = done.stdout.rpartition("stack trace:\n")
-    addresses = re.findall(rf"(?m)^{re.escape(command[0])}\(\+(0x[0-9a-f]+)\)", trace)
-    frames = subprocess.run(["addr2line", "--inlines", "--exe", command[0]], input="\n".join(addresses),
-                            capture_output=True, text=True, check=False).stdout
     last_step = re.split(rf"(?m)^(?:{OUR_LINE}).*", before[-20_000:])[-1]
-    return f"{last_step}\nstack trace:\n{frames}"
+    frames, freeing = (source_lines(command[0], one) for one in (trace, last_step.partition(DESTROYED)[2]))
+    return f"{re.split(UNDEFINED, last_step)[0]}\nstack trace:\n{frames}{DESTROYED}{freeing}"
+
+
+def source_lines(program: str, trace: str) -> str:
+    """A frame of `trace` has an offset if the program is position-independent, and otherwise an address."""
+    addresses = re.findall(rf"(?m)^{re.escape(program)}(?:\(\+|\[)(0x[0-9a-f]+)", trace)
+    asked = "\n".join(hex(max(0, int(address, 16) - back)) for address in addresses for back in LOOK_BACK_BYTES)
+    found = re.split(r"(?m)^0x\w+\n", subprocess.run(["addr2line", "--addresses", "--inlines", "--exe", program],
+                                                     input=asked, capture_output=True, text=True, check=False).stdout)
+    candidates = (found[first : first + len(LOOK_BACK_BYTES)] for first in range(1, len(found), len(LOOK_BACK_BYTES)))
+    return "".join(min(nearby, key=is_closing_brace) for nearby in candidates)
+
+
+def is_closing_brace(frames: str) -> bool:
+    """g++ attributes the copies in `Message{a, b}` to the end of their function. The preceding code has their line."""
+    place = re.match(r"(?!.*/include/c\+\+/)(.*):(\d+)", frames)
+    return bool(place and re.fullmatch(r"\s*\}[,;)\s]*", linecache.getline(place[1], int(place[2]))))
 
 
 def frames_in(stack: str, folder: Path, support: Collection[str] = ()) -> list[Frame]:
     """The innermost frames that are in `folder`. `stack` comes from native_stack(), Python or Node. Frames in the
     `support` files count only if there are no others."""
-    stack = re.split(STACK, stack)[-1]
+    stack = re.split(STACK, stack)[-1].partition(DESTROYED)[0]
     file = rf"/{re.escape(folder.name)}/([\w./-]+)"
     named = re.findall(rf'{file}", line (\d+)', stack)[::-1] or re.findall(rf"{file}:(\d+)", unquote(stack))
     frames = []
@@ -63,8 +84,9 @@ def frames_in(stack: str, folder: Path, support: Collection[str] = ()) -> list[F
 
 def places(stack: str, folder: Path, support: Collection[str] = ()) -> list[str]:
     """Those frames as lines of a report."""
-    return [f"  {'called from' if depth else 'at'} {commands.shown_answer(folder)}/{frame.place}: {frame.source}"
-            for depth, frame in enumerate(frames_in(stack, folder, support))]
+    return [f"  {'called from' if depth else label} {commands.shown_answer(folder)}/{frame.place}: {frame.source}"
+            for label, part in zip(("at", "destroyed at"), stack.split(DESTROYED), strict=False)
+            for depth, frame in enumerate(frames_in(part, folder, support)[: None if label == "at" else 1])]
 
 
 def last_prints(errors: str) -> list[str]:

@@ -14,7 +14,7 @@ from workloads import WORKLOADS, read_workloads
 
 EXERCISES = ROOT / "exercises"
 LEVELS = ("easy", "moderate", "hard")
-SEEDS = 1_000  # always the same ones, so that unchanged code gets the same verdict
+SEEDS = 100  # at least, for C++; always the same ones, so that unchanged code gets the same verdict
 PROCESS_SEEDS = 200  # for Python and TypeScript
 
 
@@ -240,6 +240,7 @@ def exercise_of(table: Table, folder: Path, language: str, step: int) -> Exercis
     support = {Path(path).name: (root / path).read_text("utf-8") for path in keys.get("support", [])}
     given = given_files(root / solution.folder, harness, keys["files"][0])
     support |= given
+    process_seeds = keys.get("process-seeds", PROCESS_SEEDS)
     return Exercise(
         name=folder.name, folder=folder, title=keys["title"], system=keys["system"], language=language,
         languages=(CPP, *table.get("in", {})), files=tuple(keys["files"]),
@@ -249,7 +250,7 @@ def exercise_of(table: Table, folder: Path, language: str, step: int) -> Exercis
         node=keys.get("node", ""), stages=stages, start=start, solution=solution,
         where=keys["where"], lines=keys["lines"], minutes=keys["minutes"], level=keys["level"],
         breaks=keys["breaks"], seed=keys.get("seed"),
-        seeds=keys.get("seeds", SEEDS) if language == CPP else keys.get("process-seeds", PROCESS_SEEDS),
+        seeds=keys.get("seeds", max(SEEDS, process_seeds)) if language == CPP else process_seeds,
         page=keys["page"], done=keys["done"].strip(), hints=tuple(hint.strip() for hint in keys["hints"]),
         checkpoint=keys.get("checkpoint", "").strip(), is_investigation=keys.get("investigation", False),
         wrong=tuple(variant for one in table.get("wrong", []) for variant in variants_of(**one)),

@@ -217,11 +217,12 @@ def check_command(answer: Answer, options: Options) -> list[str]:
 
 def run(command: list[str], timeout_s: int) -> tuple[str, str]:
     """Returns stdout and stderr, and leaves no process behind. Raises TimeoutExpired."""
-    limit = min(one for one in (MEMORY_BYTES, resource.getrlimit(resource.RLIMIT_DATA)[0]) if one >= 0)
+    soft, hard = resource.getrlimit(resource.RLIMIT_DATA)  # a sanitized answer replaces the soft limit with its own
+    limit = min(one for one in (MEMORY_BYTES, soft) if one >= 0)
     with subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.PIPE,
                           text=True, errors="replace", process_group=0) as process:
         try:
-            resource.prlimit(process.pid, resource.RLIMIT_DATA, (limit, limit))
+            resource.prlimit(process.pid, resource.RLIMIT_DATA, (limit, hard))
             return process.communicate(timeout=timeout_s)
         finally:
             with contextlib.suppress(ProcessLookupError):

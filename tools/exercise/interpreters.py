@@ -34,14 +34,19 @@ def has_typescript() -> bool:
     return subprocess.run(probe, shell=True, capture_output=True, check=False).returncode == 0
 
 
+def python_environment(is_core: bool, stray_modules: Sequence[Path]) -> list[str]:
+    path = os.pathsep.join(filter(None, [str(PRELOAD), os.environ.get("PYTHONPATH")]))
+    environment = [f"PYTHONPATH={path}", "PYTHONUNBUFFERED=1"]
+    environment += ["PYTHONHASHSEED=0"] if is_core else []  # or the order of a set would differ between runs
+    environment += [f"LAB_STRAY_MODULES={','.join(one.stem for one in stray_modules)}"] if stray_modules else []
+    return environment
+
+
 def command(main: Path, uses_support: bool, is_core: bool, stray_modules: Sequence[Path] = ()) -> str:
     """An answer that uses no support file speaks the line protocol itself, so its output is left alone."""
     environment = ["LAB_ROUTE_PRINTS=1"] if uses_support else []
     if main.suffix == ".py":
-        path = os.pathsep.join(filter(None, [str(PRELOAD), os.environ.get("PYTHONPATH")]))
-        environment += [f"PYTHONPATH={path}", "PYTHONUNBUFFERED=1"]
-        environment += ["PYTHONHASHSEED=0"] if is_core else []  # or the order of a set would differ between runs
-        environment += [f"LAB_STRAY_MODULES={','.join(one.stem for one in stray_modules)}"] if stray_modules else []
+        environment += python_environment(is_core, stray_modules)
         program = [python()]
     else:
         # A simulated crash starts a new interpreter, which takes half as long with a cache.

@@ -38,6 +38,7 @@ def make(exercise: Exercise | None, name: str, program: str, file: Path, system:
     if built.error:
         print(f"my/{name} does not build:\n\n{built.error}", file=sys.stderr)
         return DOES_NOT_BUILD
+    built.print_warnings(sys.stderr)
     simulator = [*answer.simulator(), "--promises", str(len(exercise.solution.keeps))] if exercise else answer.command()
     words = {"sim": simulator, "broker": [str(BUILD / node), "--core", answer.core], "core": [answer.core]}
     file.write_text("".join(f"{word}\n" for word in words[program]))

@@ -138,9 +138,10 @@ def simulate(what: str, workload: str, words: list[str]) -> int:
         answer = answer_in(Path(flags.mine).name, workload)
     else:
         answer = answer_of_stage(flags.stage, workload, flags.language)
-    if error := check.unreadable(answer) or build.build([answer]).error:
+    if error := check.unreadable(answer) or (built := build.build([answer])).error:
         print(f"{commands.shown(answer.folder)} does not build:\n\n{error}", file=sys.stderr)
         return mine.DOES_NOT_BUILD
+    built.print_warnings(sys.stderr)
     keeps = answer.exercise.solution.keeps
     prefix = ["--stage", flags.stage] if flags.stage else ["--promises", str(len(keeps))] if keeps else []
     return run([*answer.simulator(), *prefix, *rest], answer)

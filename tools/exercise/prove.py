@@ -2,6 +2,7 @@
 
 import os
 import random
+import re
 import subprocess
 from collections.abc import Callable, Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
@@ -84,6 +85,8 @@ def problems_of(claims: Iterator[Claim]) -> Iterator[str]:
     def verify(claim: Claim, answer: Answer) -> list[str]:
         error = build.build([answer]).error if has_errors else ""
         found = [f"does not build: {error}"] if error else claim.problems(answer)
+        if re.search("_(starter|solution)", claim.name):
+            found = chain(found, (f"has a {warning}" for warning in build.warnings_of(answer)))
         return [f"{claim.name} {problem}" for problem in found]
 
     # Unit tests, single seeds and explanations each use one core.

@@ -8,7 +8,10 @@ npm_of() { # npm_of COMMAND ARGUMENTS...: what it needs from npm
 }
 
 configures_only() { # what is built depends on the exercise
-  case "$1 ${2:-}" in 'exercise check' | 'exercise grade' | 'exercise prove') return 0 ;; *) return 1 ;; esac
+  case "$1 ${2:-}" in
+    'exercise check' | 'exercise debug' | 'exercise grade' | 'exercise prove') return 0 ;;
+    *) return 1 ;;
+  esac
 }
 
 builds_nothing() { [ -z "$(targets_of "$@")" ]; }

@@ -39,12 +39,21 @@ runs_typescript() { # runs_typescript ARGUMENTS...
   return 1
 }
 
-names_typescript_folder() { # names_typescript_folder ARGUMENTS...: paths are meant from where the reader stands
+names_folder_with() { # names_folder_with PATTERN ARGUMENTS...: paths are meant from where the reader stands
   local word
-  for word in "$@"; do
-    (cd "${LAB_FROM:-.}" && cd -- "$word" && compgen -G '*.ts') >/dev/null 2>&1 && return 0
+  for word in "${@:2}"; do
+    (cd "${LAB_FROM:-.}" && cd -- "$word" && compgen -G "$1") >/dev/null 2>&1 && return 0
   done
   return 1
+}
+
+names_cpp_answer() { # names_cpp_answer ARGUMENTS...: by its exercise, its folder or one of its files
+  local word
+  for word in "$@"; do
+    case $word in *.[ch]pp) return 0 ;; esac
+    (cd "${LAB_MINE:-$LAB_ROOT/my}/$word" && compgen -G '*.[ch]pp') >/dev/null 2>&1 && return 0
+  done
+  names_folder_with '*.[ch]pp' "$@"
 }
 
 is_workload() { [ -f "$LAB_ROOT/workloads/$1/workload.toml" ]; }
@@ -55,7 +64,7 @@ needs_node() { # needs_node COMMAND ARGUMENTS...
   case "$1 ${2:-}" in
     "sim "* | "replay "* | "up "* | "torture "* | "maelstrom "*) runs_typescript "${@:2}" ;;
     "run node") return 0 ;;
-    "exercise check") runs_typescript "${@:2}" || names_typescript_folder "${@:3}" ;;
+    "exercise check" | "exercise debug") runs_typescript "${@:2}" || names_folder_with '*.ts' "${@:3}" ;;
     *) return 1 ;;
   esac
 }
@@ -98,6 +107,7 @@ sets_of() {
     exercise)
       case ${1:-} in
         check) echo build exercise ;;
+        debug) if names_cpp_answer "${@:2}"; then echo build exercise gdb; else echo build exercise; fi ;;
         grade | prove) echo build exercise book ;;
         *) echo exercise ;;
       esac

@@ -18,7 +18,7 @@ environment_of() { # environment_of SET: prints nothing if only the system can s
     book | build | exercise | api | recipes) echo environment ;;
     unit | clang | style) echo environment-tests ;;
     web) echo environment-web ;;
-    postgres | prometheus | redis | kafka) echo "environment-$1" ;;
+    gdb | postgres | prometheus | redis | kafka) echo "environment-$1" ;;
   esac
 }
 

@@ -38,7 +38,14 @@ def separate_stack(*error: object) -> None:
     sys.__excepthook__(*error)  # type: ignore[arg-type]
 
 
+def reject_breakpoint() -> None:
+    name = os.path.basename(os.path.dirname(sys.argv[0]))
+    raise RuntimeError(f"breakpoint() has no terminal here. Remove it, or run: ./lab exercise debug {name}")
+
+
 sys.excepthook = separate_stack
+if not os.environ.get("PYTHONBREAKPOINT"):
+    sys.breakpointhook = reject_breakpoint
 if os.environ.get("LAB_ROUTE_PRINTS"):
     sys.stdout = RoutedOutput()
 if stray_modules := os.environ.get("LAB_STRAY_MODULES"):

@@ -143,6 +143,7 @@ class Building(TestCase):
         (self.folder / "exercises").mkdir()
         (self.folder / "exercises/mine_a").write_text("first")
         self.compiled = self.enterContext(mock.patch.object(build, "compiled", return_value=(0, "")))
+        self.enterContext(mock.patch.object(build, "can_sanitize", return_value=True))
         self.cpp = Answer(read_exercises()["retry"], self.folder / "a")
         self.python = Answer(read_exercises("python")["retry"], self.folder / "b")
 

@@ -64,7 +64,7 @@ class Check(TestCase):
         self.assertIn("promises kept: 3 of 3, in 1,000 runs", said)
         self.assertNotIn("broken", said)
         self.assertTrue(said.endswith("\nPASSED\n"))
-        self.assertEqual([call.args[2:4] for call in self.simulate.call_args_list], [(0, 999)])
+        self.assertEqual([call.args[2:4] for call in self.simulate.call_args_list], [(0, 99)])
 
     def test_an_investigation_shows_the_run_and_only_offers_the_explanation(self):
         status, said = self.check(exercise=replace(WORKER_DIES, is_investigation=True), first=verdict(PROMISES[0]))
@@ -148,7 +148,7 @@ class Check(TestCase):
         sample.broke["no-task-lost"] = 1
         sample.first["no-task-lost"] = {"seed": 2, "what": "lost", "checker": "no-task-lost"}
         _, said = self.check(first=verdict("no-task-lost", 3), second=sample)
-        self.assertEqual(self.simulate.call_args.args[2:4], (0, 49))
+        self.assertEqual(self.simulate.call_args.args[2:4], (0, 4))
         self.assertIn("promises kept: 1 of 3, in 50 runs", said)
         self.assertIn("explanation of seed 2\n", said)
 

@@ -1,0 +1,85 @@
+# How a reader's C++ is built. docs/decisions/0059-only-the-answer-is-sanitized.md gives the reasons.
+
+# The warnings that usually mean a bug. tools/exercise/compiler_warnings.py filters them further.
+set(answer_warnings -Wall -Wempty-body -Wimplicit-fallthrough -Wtype-limits -Weffc++ -Wno-unused -Wunused-value
+  -Wno-comment -Wno-non-virtual-dtor -Wno-range-loop-construct -Wno-reorder -Wno-sign-compare -Wno-switch)
+# The omitted checks are slow to compile, and AddressSanitizer reports most of the same mistakes.
+set(sanitizers -fsanitize=address,undefined,float-cast-overflow
+  -fno-sanitize=alignment,null,object-size,pointer-overflow,vptr -fno-sanitize-recover=all)
+# On some kernels, a position-independent program is sometimes loaded into memory that g++ 12's sanitizer reserves.
+set(sanitizer_link_options ${sanitizers} -no-pie)
+
+# tools/exercise/build.py runs this empty program to find out whether the sanitizers work here.
+set(probe ${CMAKE_CURRENT_BINARY_DIR}/sanitizer_probe)
+if(NOT LAB_WASM AND NOT EXISTS ${probe})
+  try_compile(has_sanitizers SOURCE_FROM_CONTENT main.cpp "int main() {}"
+    SOURCES ${exercises}/harness/undefined_behavior.cpp
+    LINK_OPTIONS ${sanitizer_link_options} COPY_FILE ${probe} NO_CACHE)
+endif()
+
+# lab_checked_header(HEADER REGEX REPLACEMENT): answers get a copy of this header of libstdc++ that calls
+# harness/container_checks.hpp. If a version of the library does not match REGEX, it only lacks that check.
+set(checked_headers ${CMAKE_CURRENT_BINARY_DIR}/checked_headers)
+function(lab_checked_header header regex replacement)
+  find_file(original ${header} PATHS ${CMAKE_CXX_IMPLICIT_INCLUDE_DIRECTORIES} NO_DEFAULT_PATH NO_CACHE)
+  if(original)
+    set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${original})
+    file(READ ${original} text)
+    string(REGEX REPLACE "${regex}" "${replacement}" text "${text}")
+    file(CONFIGURE OUTPUT ${checked_headers}/${header} @ONLY
+      CONTENT "#include <container_checks.hpp>\n#line 1 \"@original@\"\n@text@")
+  endif()
+endfunction()
+lab_checked_header(bits/stl_tree.h "(static_cast<_Link_type>|_Rb_tree_increment) ?\\(_M_node\\)"
+  "\\1(::lab_checks::require_element(_M_node))")
+lab_checked_header(bits/stl_vector.h "(#define _GLIBCXX_ASAN_ANNOTATE_SHRINK\\(n\\))\n"
+  "\\1 ::lab_checks::fill_removed(this->_M_impl._M_finish, n)\n")
+
+# lab_answer(NAME HARNESS FOLDER [SANITIZE] SOURCES ... [OWN_TESTS ...] [LINKS ...] [OPTIONS ...]): mine_NAME, which
+# checks the C++ answer in FOLDER, and mine_NAME_own with the reader's own tests. tools/exercise/build.py calls it.
+function(lab_answer name harness folder)
+  cmake_parse_arguments(arg "SANITIZE" "" "SOURCES;OWN_TESTS;LINKS;OPTIONS" ${ARGN})
+  foreach(file IN LISTS folder arg_SOURCES arg_OWN_TESTS)
+    if(NOT EXISTS ${file})
+      return()
+    endif()
+  endforeach()
+  set(CMAKE_COMPILE_WARNING_AS_ERROR OFF)
+  set(mine mine_${name})
+  # _code is one translation unit. _files is never built; it tells editors how each file is compiled.
+  foreach(target IN ITEMS ${mine}_code ${mine}_files)
+    add_library(${target} OBJECT EXCLUDE_FROM_ALL ${arg_SOURCES})
+    target_include_directories(${target} BEFORE PUBLIC ${folder})
+    target_link_libraries(${target} PUBLIC ${arg_LINKS} harness_${harness})
+    target_compile_options(${target} PUBLIC -UNDEBUG)
+  endforeach()
+  set_target_properties(${mine}_files PROPERTIES UNITY_BUILD OFF)
+
+  set(launcher sh ${exercises}/harness/compile-answer ${CMAKE_CXX_COMPILER_LAUNCHER})
+  set_target_properties(${mine}_code PROPERTIES CXX_COMPILER_LAUNCHER "${launcher}")
+  target_include_directories(${mine}_code SYSTEM PUBLIC ${checked_headers})
+  target_compile_options(${mine}_code PRIVATE ${answer_warnings}
+    PUBLIC -Og -g $<$<CXX_COMPILER_ID:GNU>:-fno-var-tracking-assignments> -fno-omit-frame-pointer -D_GLIBCXX_ASSERTIONS
+      -ftrivial-auto-var-init=pattern ${arg_OPTIONS})
+  if(arg_SANITIZE)
+    target_compile_options(${mine}_code PUBLIC ${sanitizers}
+      --param=asan-instrumentation-with-call-threshold=0)  # calls compile faster than inline checks
+    target_link_options(${mine}_code PUBLIC ${sanitizer_link_options})
+  endif()
+
+  set(parts ${mine}_code ${arg_LINKS} harness_${harness})
+  add_executable(${mine} EXCLUDE_FROM_ALL $<TARGET_OBJECTS:crash_trace>)
+  if(TARGET harness_${harness}_tests)  # the workloads have no tests, and their own main()
+    list(APPEND parts harness_main)
+    target_link_libraries(${mine} PRIVATE harness_${harness}_tests)
+  endif()
+  target_link_libraries(${mine} PRIVATE ${parts} ${CMAKE_DL_LIBS})
+  if(arg_OWN_TESTS)
+    add_executable(${mine}_own EXCLUDE_FROM_ALL ${arg_OWN_TESTS})
+    set_target_properties(${mine}_own PROPERTIES CXX_COMPILER_LAUNCHER "${launcher}")
+    file(GLOB headers ${folder}/*.hpp)  # the fixtures do not include them
+    list(TRANSFORM headers PREPEND --include=)
+    target_compile_options(${mine}_own PRIVATE ${headers})
+    target_link_libraries(${mine}_own PRIVATE ${parts} crash_trace)
+  endif()
+endfunction()

@@ -1,0 +1,67 @@
+"""./lab exercise check names the line at which a C++ answer has undefined behavior, and shows warnings."""
+
+import resource
+
+from answer_test import AnswerTest
+
+# Each is one line of on_lease, with what the report must say. A variable selects the line, so they are compiled once.
+MISTAKES = {
+    "assert(command.queue.empty());": "command.queue.empty",
+    "std::optional<core::Instant> none; sink = *none < now.mono;": "empty std::optional",
+    'sink = queues_.find("none")->second.size();': r"end\(\) of a map",
+    "std::map<int, int> none; sink = none.begin()->second;": r"end\(\) of a map",
+    "for (auto& [name, _] : queues_) queues_.erase(std::string(name));": "use after free",
+    "std::deque<int> all{1, 2}; int& first = all.front(); all.pop_front(); sink = first;": "use after free",
+    "std::vector<int> all{1}; int& first = all[0]; all.push_back(2); sink = first;": "use after free",
+    'std::vector<std::string> all{"a"}; auto& last = all.back(); all.pop_back(); sink = last[0];': "invalid pointer",
+    "std::string_view name = std::to_string(command.max); sink = name[0];": "lifetime has ended",
+    "sink = command.queue[99];": "out of range",
+    "sink = 2147483647; sink = sink + 1;": "integer overflow",
+    "struct Flag { bool is_set; }; sink = (new Flag)->is_set;": "uninitialized",
+}
+START = "  Leased leased;\n"
+
+
+class UndefinedBehavior(AnswerTest):
+    def test_each_kind_fails_at_its_line(self):
+        lines = "".join(f'  if (std::atoi(std::getenv("MISTAKE")) == {number}) {{ {line} }}\n'
+                        for number, line in enumerate(MISTAKES))
+        file = self.answer("hand-out", "c++", ("#include <", "#include <cassert>\nvolatile int sink;\n#include <"),
+                           (START, START + lines))
+        for number, (line, cause) in enumerate(MISTAKES.items()):
+            with self.subTest(line):
+                self.env["MISTAKE"] = str(number)
+                self.assertRegex(self.check("hand-out", 1), rf"failed: .*{cause}.*\n  at {self.line_of(file, line)}")
+        self.env["MISTAKE"] = "-1"
+        self.check("hand-out", 0)
+
+    def test_a_use_after_free_names_both_lines_also_for_a_teacher(self):
+        file = self.answer("hand-out", "c++", ("    tasks.pop_front();\n", ""),
+                           ("tasks.front();", "tasks.front();\n    tasks.pop_front();"))
+        report = self.check("hand-out", 1)
+        self.assertIn(f"\n  at {self.line_of(file, 'oldest.payload')}", report)
+        self.assertIn(f"\n  destroyed at {self.line_of(file, 'pop_front')}", report)
+        self.assertLess(len(report.partition("unit tests")[2].splitlines()), 25)
+        self.run_tool("grade", self.mine.parent, "hand-out", status=0)
+        self.assertIn("use after free", (self.mine.parent / "grades-1/grades.csv").read_text())
+
+    def test_warnings_appear_in_every_check_and_fail_nothing(self):
+        file = self.answer("hand-out", "c++", ("namespace queue {", """int sign(int x) { if (x > 0) return 1; }
+struct Counter {
+  Counter() { assigned = 0; }
+  int assigned;
+  int forgotten;
+  std::string name;
+};
+namespace queue {"""), (START, f"{START}  int unused = 0;\n"))
+        for _ in range(2):
+            report = self.check("hand-out", 0)
+            self.assertRegex(report, rf"warning: .*non-void.*\n  at {self.line_of(file, 'int sign')}")
+            self.assertRegex(report, rf"warning: .*no initial value.*\n  at {self.line_of(file, 'forgotten')}")
+            self.assertEqual(report.count("warning: "), 2, report)
+
+    def test_a_correct_answer_passes_where_the_sanitizers_cannot_run(self):
+        self.answer("hand-out", "c++")
+        report = self.check("hand-out", 0, preexec_fn=lambda: resource.setrlimit(resource.RLIMIT_AS, (8 << 30,) * 2))
+        self.assertIn("the sanitizers do not work", report)
+        self.assertNotIn("sanitizers", self.check("hand-out", 0))

@@ -89,9 +89,19 @@ test('only Safari is warned that its storage expires, and is asked to keep it', 
 test('a C++ compile error or endless loop names its line, and a crash its function', TIMEOUT, async (context) => {
   const { check, solution } = await openEditor(site, tabOf(await inChromium(context)), 'raft', 'c++');
   const inElection = (code) => check(edited(solution, 'start_election() {', `$& ${code}`));
-  assert.match(await inElection('missing();'), /node\.cpp:\d+:\d+: error: use of undeclared identifier 'missing'/);
+  assert.match(await inElection('missing();'), /has a compile error\s+node\.cpp:\d+:\d+: error: use of undeclared/);
   assert.match(await inElection('std::vector<int>()[1] = 0;'), /out of bounds\s+in \S+start_election/);
   assert.match(await inElection('for (;;) current_term++;'), /the loop at node\.cpp:\d+ does not end/);
+});
+
+test('a dangling reference fails in C++, and a warning alone does not', TIMEOUT, async (context) => {
+  const { check, solution } = await openEditor(site, tabOf(await inChromium(context)), 'hand-out', 'c++');
+  const popsEarly = edited(solution, /(leased\.tasks\.push_back.*)\s+(tasks\.pop_front\(\);)/, '$2 $1');
+  assert.match(await check(popsEarly), /crashed: .*\s+in \S+on_lease.*used after its element was removed/s);
+  const warned = await check(edited(solution, 'Leased leased;', '$& int unused; command.max == 1;'));
+  assert.match(warned, /^Passed.*queue\.cpp:\d+:\d+: warning: equality comparison.*in a terminal finds more/s);
+  assert.doesNotMatch(warned, /unused variable/);
+  assert.doesNotMatch(await check(solution), /Not passed|warning|in a terminal/);
 });
 
 // One exercise for each way of linking an answer.
@@ -103,6 +113,7 @@ for (const { name } of new Map(EXERCISES.map((one) => [one.binding + one.links, 
     // If no verdict comes, the assertion shows where the check is stuck.
     await editor.locator('.ex-report strong').first().waitFor({ timeout: 0.9 * TIMEOUT.timeout }).catch(() => {});
     assert.match(await editor.locator('.ex-report').innerText(), /tests failed|Seed \d+ breaks/);
+    assert.equal(await editor.locator('.ex-warning').innerText(), '');
   });
 }
 

@@ -15,6 +15,9 @@ const compiler = new Remote<Compilation, Compiled>("compiler.js");
 const prepared = new Map<string, Promise<unknown>>();
 let last: (Compiled & { key: string }) | undefined;
 
+/** Its message has the errors of the compiler or the linker. */
+export class CompileError extends Error {}
+
 export function hasCompiler(): boolean {
   return last !== undefined;
 }
@@ -42,6 +45,7 @@ export async function coreOf(
   files: Files,
   report: (status: string) => void,
   signal?: AbortSignal,
+  warn?: Host["warned"],
 ): Promise<Core> {
   const { exercise, language, version, step } = task;
   const flags = [
@@ -61,7 +65,8 @@ export async function coreOf(
     const compilation = { build: exercise.cpp, files: withGiven(task, files) };
     last = { key, ...(await compiler.call(compilation, { signal, timeoutSeconds: 600 })) };
   }
-  if (!last.module) throw new Error(last.errors);
+  if (!last.module) throw new CompileError(last.errors);
+  if (last.warnings) warn?.({ title: "The compiler warns of a likely bug", details: last.warnings });
   return { module: last.module, flags };
 }
 

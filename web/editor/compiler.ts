@@ -6,7 +6,9 @@ import type { Files } from "../engine/command.ts";
 import { serve } from "../engine/remote.ts";
 import { withLoopGuards } from "../engine/syntax.ts";
 import { unpack } from "./archive.ts";
+import { errorsIn, warningsIn } from "./diagnostics.ts";
 import type { CppBuild } from "./exercise.ts";
+import { FILLING_ALLOCATOR, withElementFill } from "./memory_fill.ts";
 
 /** Without files, the request only downloads the compiler. */
 export interface Compilation {
@@ -19,11 +21,15 @@ export interface Compilation {
 export interface Compiled {
   module?: WebAssembly.Module;
   errors?: string;
+  warnings?: string;
 }
 
-const FLAGS = `-std=c++23 -fno-exceptions -O0 -w -ferror-limit=3 -ftemplate-backtrace-limit=2 -fno-color-diagnostics
+const FLAGS = `-std=c++23 -fno-exceptions -O0 -ferror-limit=3 -ftemplate-backtrace-limit=2 -fno-color-diagnostics
   -D_LIBCPP_HARDENING_MODE=_LIBCPP_HARDENING_MODE_DEBUG -nostdlibinc -isystem sysroot/c++ -idirafter sysroot/c
-  -Imy`.split(/\s+/);
+  -Imy -ftrivial-auto-var-init=pattern`.split(/\s+/);
+// The terminal's warning flags are chosen for g++. In clang, they would also report these matters of style.
+const STYLE_WARNINGS = `unknown-warning-option missing-braces logical-op-parentheses mismatched-tags pessimizing-move
+  inconsistent-missing-override unqualified-std-cast-call`.split(/\s+/);
 const PRECOMPILE =
   "-x c++-header -fpch-instantiate-templates -Xclang -fno-pch-timestamp prefix.hpp -o prefix.pch".split(" ");
 const COMPILE = "-include-pch prefix.pch -Xclang -fno-validate-pch -c unit.cpp -o answer.o".split(" ");
@@ -57,7 +63,7 @@ async function treeOf(names: string[]): Promise<Tree> {
       folder[part] ??= {};
       folder = folder[part] as Tree;
     }
-    folder[parts[parts.length - 1]] = content;
+    folder[parts[parts.length - 1]] = withElementFill(path, content);
   }
   return root;
 }
@@ -80,9 +86,9 @@ serve<Compilation, Compiled>(async ({ build, files, guardsLoops }, alive) => {
   if (!files) return {};
   alive();
   const decoder = new TextDecoder();
-  let errors = "";
+  let output = "";
   const stderr = (bytes: Uint8Array | null) => {
-    if (bytes) errors += decoder.decode(bytes, { stream: true });
+    if (bytes) output += decoder.decode(bytes, { stream: true });
   };
   const options = { stderr, decodeASCII: false };
   const sources = Object.keys(files).flatMap((name) => (name.endsWith(".cpp") ? [`my/${name}`] : []));
@@ -91,7 +97,8 @@ serve<Compilation, Compiled>(async ({ build, files, guardsLoops }, alive) => {
     Object.entries(files).map(([name, text]) => [name, guardsLoops ? guarded(text) : text]),
   );
   try {
-    const flags = [...FLAGS, ...build.includes.map((folder) => `-I${folder}`)];
+    const warnings = [...build.warnings, ...STYLE_WARNINGS.map((name) => `-Wno-${name}`)];
+    const flags = [...FLAGS, ...warnings, ...build.includes.map((folder) => `-I${folder}`)];
     const prefix = prefixOf(files);
     const key = build.archive + prefix;
     if (precompiled?.key !== key) {
@@ -100,19 +107,15 @@ serve<Compilation, Compiled>(async ({ build, files, guardsLoops }, alive) => {
     }
     const compiled = await commands["clang++"](
       [...flags, ...COMPILE],
-      { ...precompiled.tree, my, "unit.cpp": (guardsLoops ? LOOP_GUARD : "") + unit },
+      { ...precompiled.tree, my, "unit.cpp": FILLING_ALLOCATOR + (guardsLoops ? LOOP_GUARD : "") + unit },
       options,
     );
     // The answer comes first, so that it replaces the shipped class of the same name.
     const linked = await commands["wasm-ld"]([...LINK, ...build.objects], compiled, options);
-    return { module: await WebAssembly.compile(linked?.["answer.wasm"] as Uint8Array<ArrayBuffer>) };
+    const module = await WebAssembly.compile(linked?.["answer.wasm"] as Uint8Array<ArrayBuffer>);
+    return { module, warnings: warningsIn(output, files) };
   } catch (error) {
     if (!(error instanceof Exit)) throw error;
-    return {
-      errors: errors
-        .replace(/^In file included from .*\n/gm, "")
-        .replace(/(\.\/)?\bmy\//g, "")
-        .slice(0, 4000),
-    };
+    return { errors: errorsIn(output) };
   }
 });

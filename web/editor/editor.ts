@@ -2,7 +2,7 @@
 import { type Core, NotBuilt, NotDownloaded, Stalled } from "../engine/index.ts";
 import { drawExplanation } from "../playground/explained.ts";
 import type { Playground } from "../playground/index.ts";
-import { coreOf, executorOf, hasCompiler, prepare, prepareFor } from "./answer.ts";
+import { CompileError, coreOf, executorOf, hasCompiler, prepare, prepareFor } from "./answer.ts";
 import { check, explainSeed, type Failure, replaySeed, type Runner } from "./check.ts";
 import { button, element } from "./dom.ts";
 import { type Exercise, hasCluster, isWorkload, LANGUAGES, type Language, SANDBOX, type Task } from "./exercise.ts";
@@ -33,6 +33,15 @@ const chosen = document.documentElement.dataset;
 function followable(text: string): string {
   const sentences = text.split(/(?<=\.)\s+(?=[A-Z])/);
   return sentences.filter((one) => chosen.way === "machine" || !/\.\/lab .* --mine/s.test(one)).join(" ");
+}
+
+let hasMentionedSanitizers = false;
+
+/** Only for the first pass in C++ on this page. */
+function noteOnSanitizers({ language }: Task): string {
+  if (language !== "c++" || hasMentionedSanitizers) return "";
+  hasMentionedSanitizers = true;
+  return "The check in a terminal finds more undefined behavior than this page can, and names its line.";
 }
 
 export class Editor {
@@ -271,14 +280,16 @@ export class Editor {
       const report = (status: string) => this.#report.setStatus("busy", status);
       report("Starting…");
       this.#report.reveal();
-      await use(await coreOf(this.#task, this.#workspace.files, report, running.signal), running.signal);
+      const warn = (warning: Failure) => this.#report.showWarning(warning, this.#workspace);
+      await use(await coreOf(this.#task, this.#workspace.files, report, running.signal, warn), running.signal);
     } catch (error) {
       if (this.#running !== running) return;
       if (running.signal.aborted) return this.#report.setStatus("idle", "Canceled.");
       if (error instanceof NotBuilt || error instanceof Stalled) return this.#report.setStatus("idle", error.message);
       if (error instanceof NotDownloaded) return this.#report.setStatus("idle", `${NOT_CHECKED} ${error.message}`);
       const details = error instanceof Error ? error.message : String(error);
-      this.#showFailures([{ title: "Your code could not be run to the end", details }]);
+      const title = `Your code ${error instanceof CompileError ? "has a compile error" : "could not be run to the end"}`;
+      this.#showFailures([{ title, details }]);
       this.#report.announceFailure();
     } finally {
       if (this.#running === running) this.#setRunning(undefined);
@@ -403,6 +414,7 @@ export class Editor {
         "passed",
         `Passed ${task.step.test_filter && "all tests and "}${evidence} ${followable(task.step.done)}`,
       );
+      this.#report.showRemark(noteOnSanitizers(task));
       setBeside(this.#side, false);
       revealResults(this.#results);
       this.#workspace.keep(files);

@@ -42,6 +42,8 @@ export interface CppBuild {
   binding: string;
   includes: string[];
   objects: string[];
+  /** The warning flags of the check in a terminal. */
+  warnings: string[];
 }
 
 export interface Exercise {

@@ -137,7 +137,11 @@ export class Report {
   }
 
   showWarning(warning: Failure, workspace: Workspace): void {
-    this.#warning.replaceChildren(described(warning, workspace));
+    this.#warning.append(described(warning, workspace));
+  }
+
+  showRemark(text: string): void {
+    if (text) this.#explanation.append(element("p", {}, text));
   }
 
   showPrinted(text: string): void {

@@ -21,6 +21,10 @@ const MAX_STDOUT = 24 << 20; // about 150,000 events
 const MAX_STDERR = 8000;
 const CRASHED = 134;
 const ASSERTION = /^.*?(?:assertion .* failed|requirement failed): (.*)\s*$(?![\s\S])/m;
+const BAD_ADDRESS = /^(memory access|index) out of bounds|^out of bounds memory access/i; // browsers differ
+const BAD_ADDRESS_ADVICE =
+  "Look for a reference, pointer or iterator that is used after its element was removed or moved, " +
+  "as by pop_front(), erase() or push_back(), and for a variable without an initial value.";
 const encoder = new TextEncoder();
 
 function textSink(write: (text: string) => void): ConsoleStdout {
@@ -77,7 +81,8 @@ function describeTrap(error: Error, stderr: string): string {
   const callers = [...new Set(names)].filter((name) => !/^(std|core|sim|testing)::/.test(name)).slice(0, 3);
   const assertion = stderr.match(ASSERTION)?.[1];
   const cause = assertion ?? stderr.match(/\w+ was thrown/)?.[0] ?? error.message;
-  return [`The program crashed: ${cause}`, ...callers.map((name) => `  in ${name}`)].join("\n");
+  const advice = BAD_ADDRESS.test(error.message) ? [BAD_ADDRESS_ADVICE] : [];
+  return [`The program crashed: ${cause}`, ...callers.map((name) => `  in ${name}`), ...advice].join("\n");
 }
 
 /** `alive` is called whenever the program makes visible progress. */

@@ -79,6 +79,12 @@ function includesOf(source: string): string[] {
   return [...command.matchAll(/ -I(?:"(.+?)"|(\S+))/g)].map(([, quoted, plain]) => relative(".", quoted ?? plain));
 }
 
+function warningFlags(): string[] {
+  const flags = readFileSync("exercises/answer.cmake", "utf8").match(/^set\(answer_warnings\s+([^)]+)\)/m);
+  if (!flags) throw new Error("exercises/answer.cmake does not set answer_warnings");
+  return flags[1].split(/\s+/);
+}
+
 /** Everything that links a C++ answer the way lab_answer() does. */
 function publishCppBuild({ harness, binding, links }: Exported): CppBuild {
   const [reference, ...others] = includesOf(binding);
@@ -94,7 +100,7 @@ function publishCppBuild({ harness, binding, links }: Exported): CppBuild {
     archive,
     files.map((path) => [path, path]),
   );
-  return { archive, binding, includes, objects };
+  return { archive, binding, includes, objects, warnings: warningFlags() };
 }
 
 /** The course's headers that `files` include, directly or not, by the names in the #include lines. */

@@ -53,6 +53,12 @@ interface Listener {
   onEdit(isSaved: boolean): void;
 }
 
+/** Only edited files are saved, and a queue.cpp from 0.4.0 defines digest(), which its header must then declare. */
+function withDigest(starter: string, savedQueue: string | null): string {
+  if (!savedQueue?.includes("Queue::digest(")) return starter;
+  return starter.replace("\n private:", "  std::uint64_t digest() const;\n$&");
+}
+
 function replaceText(view: EditorView, text: string): void {
   if (view.state.doc.toString() === text) return;
   view.dispatch({
@@ -103,9 +109,11 @@ export class Workspace {
         listener.onEdit(!isOwn || save(key, state.doc.toString()));
       });
       const assisted = assistance(name, () => this.#allFiles);
-      const view = this.#add(name, name, load(key) ?? starter, [shared, saving, assisted]);
+      const text = () => load(key) ?? withDigest(starter, load(this.#keyOf("queue.cpp")));
+      const view = this.#add(name, name, text(), [shared, saving, assisted]);
       keepCursorInView(view);
-      watch(key, () => replaceText(view, load(key) ?? starter));
+      watch(key, () => replaceText(view, text()));
+      if (name === "queue.hpp") watch(this.#keyOf("queue.cpp"), () => replaceText(view, text()));
     }
     for (const [name, text] of Object.entries(project.support)) {
       this.#add(name, name.includes("_test.") ? "tests (C++, run on any language)" : name, text, this.#readOnly);

@@ -19,6 +19,7 @@ AS_NODE_RUNS_IT = ("--target", "es2024", "--module", "nodenext", "--allowImporti
 
 sys.path[:0] = [str(ROOT / "tools/exercise"), str(ROOT / "tests")]
 import commands  # noqa: E402
+import editors  # noqa: E402
 from chosen import is_chosen  # noqa: E402
 from exercises import read_exercises  # noqa: E402
 
@@ -71,7 +72,7 @@ class Types(unittest.TestCase):
         for exercise in self.exercises("typescript"):
             with tempfile.TemporaryDirectory() as folder:
                 commands.write_files(exercise.starter(), Path(folder))
-                commands.add_editor_files(exercise, Path(folder))
+                editors.add_files(exercise, Path(folder))
                 self.assertEqual(self.run_tool(TSC, "-p", folder), "", exercise.name)
 
     def test_the_live_pages_have_the_types_that_they_say(self):

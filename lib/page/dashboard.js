@@ -45,7 +45,7 @@ import { extendHistory, timelineOf } from './timeline.js';
  * @property {(get: (path: string) => Promise<Response>, previous?: R) => Promise<R>} read
  * @property {(nodes: Node<R>[]) => Table} show
  * @property {Consequences} consequences
- * @property {(leader: string, down: string[]) => Experiment[]} experiments `down` is never empty
+ * @property {(leader: string, lost: string) => Experiment[]} experiments `lost` is the leader to bring back
  * @property {(button: string, form: FormData) => {method: string, query: string}} request
  */
 
@@ -159,8 +159,9 @@ function draw({ prefix, show, consequences, experiments }, sources) {
   ];
   showHeadline({ ...headline, detail: details.filter(Boolean).join(' ') });
   const leader = prefix + (live.toSorted((a, b) => b.term - a.term).find((one) => one.leader)?.leader ?? ids[0] ?? 1);
-  const down = nodes.filter(({ isLive }) => seesAll && !isLive).map(({ title }) => title);
-  showExperiments(experiments(leader, down.length > 0 ? down : [leader]));
+  const lost = known.filter(({ isLive, report }) => !isLive && report.role === 'leader').map(({ report }) => report);
+  const [latest] = lost.sort((a, b) => b.term - a.term);
+  showExperiments(experiments(leader, latest ? prefix + latest.id : leader));
 
   const choices = known.toSorted((a, b) => a.report.id - b.report.id);
   const makeOption = (/** @type {{base: string}} */ { base }) =>

@@ -13,10 +13,10 @@ const card = (page, title) => page.locator('#experiments li', { has: page.getByR
 
 /** Runs an experiment's first command, then `observe`, then the command that undoes the first. */
 async function experiment(lab, page, title, observe) {
-  const commands = card(page, title).locator('code');
-  await lab.run(await commands.first().textContent());
+  const [fault, undo] = await card(page, title).locator('code').allTextContents();
+  await lab.run(fault);
   await observe();
-  await lab.run(await commands.last().textContent());
+  await lab.run(undo);
 }
 
 async function audit(page, name) {
@@ -98,6 +98,7 @@ for (const language of ['C++', 'Python']) {
     await cells(page, 'lake.jpg', 3);
     await experiment(lab, page, 'Kill the leader', async () => {
       await headline(page, 'store-3 is not responding, but store-2 leads a majority');
+      await card(page, 'Kill the leader').getByText(/kill store-2.*restart store-3/).waitFor();
       await event(page, 'lost contact with store-3');
       await assertCausal(page, 'store-2', 0);
       await ask(page, { value: 'owl.jpg' }, 'Write', /^Done/);

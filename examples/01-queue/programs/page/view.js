@@ -325,6 +325,7 @@ export function headlineOf(state, queues) {
 /**
  * @typedef {object} Sample a queue at one moment; it has no numbers if the broker did not respond
  * @property {number} at in milliseconds
+ * @property {number} [now_ms] by the broker's clock, so that a late response does not distort a rate
  * @property {string[]} faults
  * @property {number} [pending]
  * @property {number} [entered] since the queue was created
@@ -340,15 +341,17 @@ export const HISTORY_MS = 1000 * CHART_S + RATE_OVER_MS;
 export function sampleOf(state, { queue, pending, processing = 0, completed = 0, failed = 0, dropped = 0 }, at) {
   const faults = silentWorkers(state, queue).map((name) => `${name} silent`);
   if (pending === undefined) return { at, faults };
-  return { at, faults, pending, completed, entered: pending + processing + completed + failed + dropped };
+  const entered = pending + processing + completed + failed + dropped;
+  return { at, now_ms: state.now_ms, faults, pending, completed, entered };
 }
 
 /** @type {(samples: Sample[], last: Sample | undefined, what: 'entered' | 'completed') => number | null} */
 function rateAt(samples, last, what) {
   if (last?.[what] === undefined) return null;
   const first = samples.find((one) => one[what] !== undefined && last.at - one.at <= RATE_OVER_MS);
-  if (first?.[what] === undefined || last.at - first.at < 1000) return null;
-  return Math.max(0, (1000 * (last[what] - first[what])) / (last.at - first.at));
+  const elapsedMs = (last.now_ms ?? 0) - (first?.now_ms ?? 0);
+  if (first?.[what] === undefined || elapsedMs < 1000) return null;
+  return Math.max(0, (1000 * (last[what] - first[what])) / elapsedMs);
 }
 
 /** @param {Sample[]} samples */

@@ -10,13 +10,13 @@ import { freePort } from './nodes.mjs';
 
 const PORTS_OF_A_SYSTEM = 15;
 
-/** Everything is stopped when the test ends. Nothing is built in the background, and the book is the tests' copy. */
+/** Everything is stopped when the test ends. No exercise is built ahead, and the book is the tests' copy. */
 export async function openLab(context) {
   const folder = mkdtempSync(`${tmpdir()}/demo-`);
   const pythonCores = {};
   for (const file of ['tools/book/system.toml', ...globSync('examples/*/system.toml')]) {
     const text = readFileSync(file, 'utf8')
-      .replace(/^(build_ahead|\w*simulator) =.*/gm, '')
+      .replace(/^(build_ahead|simulator) =.*/gm, '')
       .replace('{root}/tools/book/serve', `python3 -m http.server -b 127.0.0.1 -d ${BOOK}`);
     pythonCores[/^name = "(.*)"/m.exec(text)[1]] = /^python = "(.*)"/m.exec(text)?.[1];
     mkdirSync(dirname(`${folder}/${file}`), { recursive: true });

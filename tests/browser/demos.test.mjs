@@ -69,16 +69,18 @@ for (const language of ['C++', 'Python']) {
   test(`${language}: the queue processes photos, and survives a worker and its broker`, async (context) => {
     const lab = await openLab(context);
     const page = await lab.up('queue', language);
+    const hasCounts = language === 'C++';
     await headline(page, 'The broker is running, and 3 workers are taking tasks.');
     await press(page, 'Add a poison photo');
-    await page.getByRole('row', { name: /3 attempts.*poison\.jpg/ }).waitFor();
+    await event(page, /poison\.jpg.*attempt 3 of 3/);
+    if (hasCounts) await page.getByRole('row', { name: /3 attempts.*poison\.jpg/ }).waitFor();
     await experiment(lab, page, 'Kill a worker', async () => {
       await headline(page, 'worker-1 is silent. The broker is running, and 2 workers are taking tasks.');
       await page.locator('lab-chart').getByText('worker-1 silent').waitFor();
       await press(page, 'Add 20 photos');
-      await page.locator('lab-chart').getByText(/pending: \d\d/).waitFor();
+      if (hasCounts) await page.locator('lab-chart').getByText(/pending: \d\d/).waitFor();
       await page.locator('[data-key=completed]').getByText(/^[a-z]+\d+\.jpg/).first().waitFor();
-      await page.locator('lab-chart').getByText(/completed: [1-3]/).waitFor();
+      if (hasCounts) await page.locator('lab-chart').getByText(/completed: [1-3]/).waitFor();
       await audit(page, 'queue');
     });
     await experiment(lab, page, 'Freeze a worker', () => event(page, /worker-2's lease on .* expired/));
@@ -87,7 +89,7 @@ for (const language of ['C++', 'Python']) {
       await page.locator('lab-chart').getByText('pending: no data').waitFor();
     });
     await headline(page, '3 workers are taking tasks');
-    await page.getByText('1 task is a dead letter').waitFor();
+    await page.getByText(hasCounts ? '1 task is a dead letter' : 'This core reports no counts').waitFor();
   });
 
   test(`${language}: the store replicates, fails over, and honors each consistency level`, async (context) => {

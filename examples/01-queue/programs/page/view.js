@@ -306,7 +306,11 @@ export function headlineOf(state, queues) {
   const silent = [...new Set(queues.flatMap(({ queue }) => silentWorkers(state, queue)))];
   const dead = queues.reduce((sum, { failed = 0 }) => sum + failed, 0);
   const letters = dead === 1 ? '1 task is a dead letter' : `${count(dead)} tasks are dead letters`;
-  const detail = dead > 0 ? `${letters}, because every attempt failed.` : 'Live: updated twice a second.';
+  const hasNoCounts = state.queues.length === 0 && state.held.length + state.completed.length > 0;
+  const usual = hasNoCounts
+    ? 'This core reports no counts, so the page cannot draw graphs or list dead letters.'
+    : 'Live: updated twice a second.';
+  const detail = dead > 0 ? `${letters}, because every attempt failed.` : usual;
   const stalled = queues.find((queue) => queue.pending && activeIn(queue).length === 0);
   if (stalled) {
     const text = `No worker is taking tasks from ${stalled.queue}, so its tasks wait. The broker is running.`;

@@ -232,10 +232,14 @@ def switch(source_url: str, target_url: str) -> None:
         require(not ask(source, SUBSCRIPTION), "the move goes the other way")
         if ask(target, CLOSED):
             require(ask(target, COPIED), "the initial copy has not finished")
-            reopen(source)  # an earlier switch may have died in the gap
-            retry_deadlocks(lambda: verify(source, target, source_url))
-            check_tables(source, target)  # a grant may have changed since the start
-            retry_deadlocks(lambda: cut_over(source, target))
+            try:
+                reopen(source)  # an earlier switch may have died in the gap
+                retry_deadlocks(lambda: verify(source, target, source_url))
+                check_tables(source, target)  # a grant may have changed since the start
+                retry_deadlocks(lambda: cut_over(source, target))
+            finally:
+                if SIGNALS_RECEIVED:
+                    recover(source_url, target_url)
         require(ask(source, CLOSED), "no move has been started")
         unlink(source, target)
         logging.info("The target is in use. Run finish when you no longer need a way back.")
@@ -312,8 +316,6 @@ if __name__ == "__main__":
         logging.error("It is safe to repeat this step, or to run cancel.")
         sys.exit(1)
     finally:
-        if sys.argv[1] == "switch" and SIGNALS_RECEIVED:
-            recover(*sys.argv[2:])
         if sys.argv[1] != "status":
             status(*sys.argv[2:])
 # ANCHOR_END: all

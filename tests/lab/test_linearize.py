@@ -1,11 +1,12 @@
 """./lab linearize: what is said of a file, and the exit codes."""
 
 import json
+import subprocess
 import tempfile
 from pathlib import Path
 from xml.etree import ElementTree
 
-from labtest import LabTest
+from labtest import LAB, LabTest
 
 
 def line(process, kind, f, value, time, **more) -> dict:
@@ -56,6 +57,17 @@ class Linearize(LabTest):
         self.assert_judged(0, "linearizable", lines, "kv")
         lines += call(1, "cas", ["c", "d"], None, 16, 17, key="x")
         self.assert_judged(1, 'changed "c" to "d"', lines, "kv")
+
+    def test_both_checkers_explain_a_file_that_does_not_fit_in_memory(self):
+        file = self.enterContext(tempfile.NamedTemporaryFile())
+        for command in (["linearize", "--model", "kv"], ["isolation"]):
+            self.lab(*command, "/dev/null")  # builds it without the limit
+            for mib, status, words in ((1100, 3, "is larger than"), (500, 2, "not enough memory")):
+                file.truncate(mib << 20)
+                done = subprocess.run(["prlimit", f"--as={400 << 20}", LAB, *command, file.name, "--json"],
+                                      env=self.environment, capture_output=True, text=True, check=False)
+                self.assertEqual(done.returncode, status, done.stderr)
+                self.assertIn(words, json.loads(done.stdout)["text"])
 
     def test_a_history_without_evidence_does_not_pass(self):
         written = call(1, "write", 1, None, 0, 1)

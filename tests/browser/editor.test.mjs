@@ -83,6 +83,7 @@ test('only Safari is warned that its storage expires, and is asked to keep it', 
     const { host } = await openEditor(site, tabOf(page), 'two-clocks', 'typescript');
     assert.equal(await page.locator(host).getByText('may delete your work').isVisible(), isWarned);
     assert.equal(await page.evaluate(() => 'wasAsked' in window), isWarned);
+    await page.close();
   }
 });
 

@@ -4,6 +4,7 @@ import os
 import re
 import subprocess
 import sys
+import time
 import unittest
 import urllib.request
 
@@ -57,6 +58,7 @@ class Image(unittest.TestCase):
             try:
                 return urllib.request.urlopen(request, timeout=30)
             except OSError:
+                time.sleep(0.5)  # each connection starts a process in the container
                 return None
 
         with wait_for(attempt, f"a response to {method} {port}{path}") as response:

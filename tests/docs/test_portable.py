@@ -28,6 +28,8 @@ UNQUOTED_PATTERN = re.compile(r"https?://\S*[?\[]|=\S*\[")
 NEEDS_LAB = r"(?:\./)?(?:build/|\.lab/|examples/|tools/)[^\s`]+ |(?:python3|node) (?:examples|tools)/|cmake |ctest "
 # The small host and its clients run on the reader's own interpreter, on a page that says which version they need.
 RUNS_ALONE = re.compile(r"(python3|node) examples/0[124]-\S+/(queue|store|node|producer|worker)\.(py|ts)\b")
+# An exported project is built outside the course, in build/ itself. The course's own builds are in build/PRESET.
+IN_EXPORTED_PROJECT = re.compile(r"(cmake (-B|--build) build|build/node)( |$)")
 
 
 def commands_in(script: str) -> list[list[str]]:
@@ -81,6 +83,8 @@ def only_inside(text: str, open_ports: set[str]) -> list[str]:
             open_ports = open_ports | published_by(words[1:])
         elif RUNS_ALONE.match(" ".join(words)) and "Python 3.11 or Node 22.18" in text:
             continue
+        elif IN_EXPORTED_PROJECT.match(" ".join(words)):
+            continue
         elif words[0] != "./lab" and re.search(rf"^(?:{NEEDS_LAB})|[ @](?:build|\.lab)/", " ".join(words) + " "):
             found.append(f"needs ./lab run: {' '.join(words)}")
     ports = set(re.findall(r"(?:http|ws)://(?:127\.0\.0\.1|localhost):(\d+)", text))
@@ -118,6 +122,7 @@ class Portable(unittest.TestCase):
     def test_what_only_a_container_has_is_found(self):
         for text, expected in {
             "$ build/release/partition | head": ["needs ./lab run: build/release/partition"],
+            "$ cmake --build build/debug": ["needs ./lab run: cmake --build build/debug"],
             "$ ./lab linearize .lab/a; cat .lab/a": ["needs ./lab run: cat .lab/a"],
             "$ node examples/02-store/node.ts": ["needs ./lab run: node examples/02-store/node.ts"],
             "Run `node examples/a.ts`, in `build/debug`.": ["needs ./lab run: node examples/a.ts"],

@@ -288,8 +288,8 @@ export class Editor {
       if (error instanceof NotBuilt || error instanceof Stalled) return this.#report.setStatus("idle", error.message);
       if (error instanceof NotDownloaded) return this.#report.setStatus("idle", `${NOT_CHECKED} ${error.message}`);
       const details = error instanceof Error ? error.message : String(error);
-      const title = `Your code ${error instanceof CompileError ? "has a compile error" : "could not be run to the end"}`;
-      this.#showFailures([{ title, details }]);
+      const problem = error instanceof CompileError ? "has a compile error" : "could not be run to the end";
+      this.#showFailures([{ title: `Your code ${problem}`, details }]);
       this.#report.announceFailure();
     } finally {
       if (this.#running === running) this.#setRunning(undefined);

@@ -332,7 +332,7 @@ TEST(QueueHttp, RefusesPathsThatNameNothing) {
     for (const std::string verb : {"/ack", "/nack", "/extend"}) {
       expect_refused(post("/queues/mail/tasks/" + id + verb, lease), no_such_task);
     }
-    expect_refused(ask("GET", "/queues/mail/tasks/" + id), no_such_task, "id is a number");
+    expect_refused(ask("GET", "/queues/mail/tasks/" + id), no_such_task, "must be a number");
     expect_refused(post("/queues/mail/dead/" + id + "/retry", ""), no_such_task);
     expect_refused(ask("DELETE", "/queues/mail/dead/" + id), no_such_task);
   }
@@ -460,7 +460,7 @@ TEST(QueueHttp, SaysWhyWithAProblemDocument) {
       {Refusal::queue_full, 429, "full"},
       {Refusal::too_many_queues, 429, "limit of queues"},
       {Refusal::too_many_leases, 429, "ack some first"},
-      {Refusal::too_many_waiting, 429, "too many workers wait"},
+      {Refusal::too_many_waiting, 429, "too many workers are waiting"},
       {Refusal::too_many_keys, 429, "a higher --max-keys or a shorter --key-window-ms"},
       {Refusal::not_failed, 409, "not a dead letter"},
       {Refusal::no_room, 507, "disk is full"},
@@ -488,7 +488,7 @@ TEST(QueueHttp, RoundsRetryAfterUpToWholeSeconds) {
 TEST(QueueHttp, NamesTheLimitsThatTheBrokerHas) {
   const std::string problem = problem_of(Api().response(Refused{Refusal::bad_request}));
   for (const std::string range :
-       {"tasks at once 1 to 100,", "visibility_ms 1 to 3600000,", "wait_ms 0 to 30000,",
+       {"tasks per request 1 to 100,", "visibility_ms 1 to 3600000,", "wait_ms 0 to 30000,",
         "delay_ms 0 to 604800000,", "max_attempts 1 to 100,",
         "idempotency_key 1 to 200 visible ASCII characters,"}) {
     EXPECT_TRUE(problem.contains(range)) << problem << "\nwithout: " << range;

@@ -52,7 +52,7 @@ TEST(QueuePage, ImportsOnlyWhatIsServed) {
       EXPECT_EQ(get(file).content_type, "text/javascript; charset=utf-8") << file;
     }
   }
-  EXPECT_EQ(named, 5);
+  EXPECT_EQ(named, 8);
 }
 
 TEST(QueuePage, LoadsNothingFromElsewhere) {

@@ -60,6 +60,9 @@ void lab_checks::undefined_behavior(const char* what) {
 }
 
 // NOLINTBEGIN: the names and signatures are those of libstdc++ and of the sanitizers
+#ifdef __clang__
+#pragma clang diagnostic ignored "-Wreserved-identifier"
+#endif
 namespace std {
 [[noreturn]] void __glibcxx_assert_fail(const char*, int, const char*,
                                         const char* condition) noexcept {

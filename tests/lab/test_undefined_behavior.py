@@ -59,6 +59,7 @@ namespace queue {"""), (START, f"{START}  int unused = 0;\n"))
             self.assertRegex(report, rf"warning: .*non-void.*\n  at {self.line_of(file, 'int sign')}")
             self.assertRegex(report, rf"warning: .*no initial value.*\n  at {self.line_of(file, 'forgotten')}")
             self.assertEqual(report.count("warning: "), 2, report)
+            self.assertRegex(report, r"warnings above.*\n\nPASSED")
 
     def test_a_correct_answer_passes_where_the_sanitizers_cannot_run(self):
         self.answer("hand-out", "c++")

@@ -44,6 +44,7 @@ class Results:
     obstacle: str = ""  # why the answer could not be run
     place: str = ""  # the FILE:LINE at which it crashed or got stuck
     warning: str = ""  # the advisory promise that it breaks
+    has_compiler_warnings: bool = False
 
     def cause(self, folder: Path) -> str:
         """One line that says why the answer in `folder` did not pass. Empty if it passed."""
@@ -89,6 +90,8 @@ def check(exercise: Exercise, seeds: range | None = None, results: Results | Non
         print(f"\n{NOT_RECORDED}")
     if status == NOT_KEPT and not results.obstacle:
         print(f"\nTo step through your code in a debugger:\n  {debug_line(exercise, results, seeds or extra_seeds)}")
+    if status == 0 and results.has_compiler_warnings:
+        print("\nBefore you go on, read the compiler's warnings above. They usually point to a bug.")
     warning = f", with a warning: it breaks {results.warning}" if results.warning else ""
     print(f"\nPASSED{warning}" if status == 0 else "\nFAILED")
     return status
@@ -147,6 +150,7 @@ def prepare(answer: Answer, results: Results) -> int:
         print(f"It does not build:\n\n{error}")
         return mine.DOES_NOT_BUILD
     built.print_warnings(sys.stdout)
+    results.has_compiler_warnings = bool(built.warnings)
     return 0
 
 

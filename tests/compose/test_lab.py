@@ -142,6 +142,19 @@ class LabInAContainer(unittest.TestCase):
         self.assertEqual(self.containers(), "")
         self.assertEqual(owners(), {READER})
 
+    def test_a_project_is_copied_out_of_the_container_and_overwrites_nothing(self):
+        project = COPY.parent / "my raft"
+        self.addCleanup(shutil.rmtree, project, ignore_errors=True)
+        self.addCleanup(shutil.rmtree, COPY / "my/raft", ignore_errors=True)
+        command = ("--container", "exercise", "project", "raft", str(project))
+        self.lab_ok("--container", "exercise", "start", "raft", "--in", "python")
+        self.assertIn(f"cd '{project}'", self.lab_ok(*command))
+        self.assertEqual((project / "node.py").read_text(), (COPY / "my/raft/node.py").read_text())
+        self.assertEqual((project / "small_host/host.py").stat().st_uid, READER)
+        (project / "node.py").write_text("mine")
+        self.assertIn("Nothing was written", self.lab(*command).stderr)
+        self.assertEqual((project / "node.py").read_text(), "mine")
+
     def test_the_queue_runs_in_the_network_of_an_engine_that_is_here(self):
         self.go_through()
 

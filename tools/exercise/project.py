@@ -4,6 +4,7 @@ The rest of the project is in the exercise's folder: project/common, and project
 lists what to add from the repository, as a glob and a destination folder on each line.
 """
 
+import os
 import shlex
 import sys
 from pathlib import Path
@@ -69,8 +70,9 @@ def write(exercise: Exercise, place: Path, target: Path) -> int:
         with (target / path).open("xb") as file:
             file.write(content)
 
+    shown = os.environ.get("LAB_HOST_PROJECT", str(target))  # ./lab copies the project out of its container
     print(f"Wrote a project with a copy of {commands.shown(place / exercise.files[0])}. "
-          f"Its README.md says how to run and test it:\n  cd {shlex.quote(str(target))}")
+          f"Its README.md says how to run and test it:\n  cd {shlex.quote(shown)}")
     if not (place / commands.SOLVED).exists():
         print(f"note: your answer has not passed every step of ./lab exercise check {exercise.name}, "
               "so the project's test may fail.", file=sys.stderr)

@@ -3,6 +3,7 @@
 # shellcheck disable=SC2154
 
 copies='' # the folder in the container that has this command's copies, if any
+project='' # the folder on this machine that receives an exported project, if any
 
 where_it_lies() { # where_it_lies PATH, which need not be there: its whole name, without links
   local folder
@@ -36,6 +37,26 @@ compile_go() { # compile_go PACKAGE
   flags+=(--env "LAB_GO_MODULE=$seen")
 }
 
+# A project belongs outside this folder, so the container writes a copy, which collect_files brings out.
+redirect_project() { # redirect_project FOLDER: sets $seen
+  case $1 in /*) project=$1 ;; *) project=$LAB_FROM/$1 ;; esac
+  if [ -e "$project" ]; then
+    case $(ls -A "$project") in
+      '' | .git) ;;
+      *) fail "$1 already exists and is not an empty folder." "Nothing was written; name a new folder." ;;
+    esac
+  fi
+  copies=/tmp/lab-$$.files
+  seen=$copies
+  flags+=(--env "LAB_HOST_PROJECT=$1")
+}
+
+copy_project_out() {
+  mkdir -p "$project" && docker cp "$container:$copies/." "$project" >/dev/null 2>&1 && return
+  say "lab: the project could not be copied to $project. Name a folder that you can write to."
+  status=1
+}
+
 see_from_inside() { # see_from_inside COMMAND PREVIOUS_WORD WORD: sets $seen
   local path
   seen=$3
@@ -43,6 +64,7 @@ see_from_inside() { # see_from_inside COMMAND PREVIOUS_WORD WORD: sets $seen
     'sim --go' | 'replay --go') compile_go "$3"; return ;;
     'sim --arg' | 'replay --arg') return ;; # a simulated program sees no real files
   esac
+  case "${#arguments[@]} $1 ${arguments[1]:-} $3" in '3 exercise project '[!-]*) redirect_project "$3"; return ;; esac
   is_path "$2" "$3" && path=$(where_it_lies "$3") || return 0
   [ "$path" != "$LAB_ROOT${place#"$seen_at"}/$3" ] || return 0 # the same inside, so messages show it as it was typed
   case $path/ in "$LAB_ROOT"/*) seen=$seen_at${path#"$LAB_ROOT"} && return ;; esac
@@ -68,6 +90,7 @@ translate_paths() { # translate_paths COMMAND ARGUMENTS...: sets $place and $arg
 }
 
 collect_files() { # collect_files COMMAND ARGUMENTS...: after the command
+  if [ -n "$project" ] && [ "$status" = 0 ]; then copy_project_out; fi
   [ -z "$copies" ] || docker exec --user "$owner" "$container" rm -rf "$copies"
   case " $* " in # the page of web/open is for this machine's browser
     *' --open '* | ' maelstrom open '*) docker cp "$container:$seen_at/.lab/replay.html" "$LAB_HOME/" >/dev/null 2>&1 ;;

@@ -13,6 +13,7 @@ from dataclasses import dataclass, field
 
 import psycopg
 from confluent_kafka import Consumer, KafkaError, KafkaException, Message, TopicPartition
+from confluent_kafka.admin import AdminClient, ConfigResource
 
 # ANCHOR: count
 COUNT = """
@@ -33,6 +34,7 @@ SELECT * FROM moved
 CREATE = "INSERT INTO offsets VALUES (%s, %s, %s) ON CONFLICT DO NOTHING"
 LOAD = "SELECT next_offset FROM offsets WHERE topic = %s AND partition = %s"
 PHOTO = re.compile(r"[^\0\ufffd]{1,500}")  # valid text that PostgreSQL can store and index
+REQUIRED_SETTINGS = {"cleanup.policy": "delete", "unclean.leader.election.enable": "false"}
 
 
 @dataclass
@@ -61,8 +63,22 @@ def add(batches: dict[int, Batch], record: Message) -> None:
             batch.is_stopped = True
 
 
+def check_settings(kafka_servers: str, topic: str) -> None:
+    admin = AdminClient({"bootstrap.servers": kafka_servers})
+    [reply] = admin.describe_configs([ConfigResource("topic", topic)], request_timeout=5).values()
+    try:
+        settings = reply.result()
+    except KafkaException as error:  # for example, we may lack the right to read them
+        logging.warning("the settings of %s are unchecked: %s", topic, error)
+        return
+    for name, required in REQUIRED_SETTINGS.items():
+        if name in settings and settings[name].value != required:
+            raise ValueError(f"nothing was counted, because {topic} needs {name}={required}")
+
+
 def consume(postgres_url: str, kafka_servers: str, topic: str) -> None:
     """Run any number of these, under a supervisor that restarts them when they exit."""
+    check_settings(kafka_servers, topic)
     db = psycopg.connect(postgres_url, autocommit=True)
     consumer = Consumer({
         "bootstrap.servers": kafka_servers,

@@ -7,14 +7,16 @@ Needs outbox.sql. Explained in outbox.md. Test your changes: ./lab recipe outbox
 import logging
 import sys
 from collections import Counter
-from functools import partial
+from functools import cache, partial
 
 import psycopg
 from confluent_kafka import KafkaError, KafkaException, Message, Producer
+from confluent_kafka.admin import AdminClient, ConfigResource
 
 RETRY_S = 5  # an entry that isn't acknowledged by then is sent again
 KEYS_PER_ROUND = 500  # in each topic
 MAX_IN_FLIGHT = 500  # for each topic, or a backlog would time out in the client's queue
+REQUIRED_SETTINGS = {"cleanup.policy": "delete", "unclean.leader.election.enable": "false"}
 
 
 # ANCHOR: add
@@ -57,6 +59,22 @@ LOAD = f"SELECT id, message_id::text, key, event FROM outbox WHERE {LISTED}"
 DELETE = f"DELETE FROM outbox WHERE {LISTED}"
 
 
+@cache  # each topic is checked once
+def is_supported(admin: AdminClient, topic: str) -> bool:
+    [reply] = admin.describe_configs([ConfigResource("topic", topic)], request_timeout=RETRY_S).values()
+    try:
+        settings = reply.result()
+    except KafkaException as error:  # for example, we may lack the right to read them
+        logging.warning("the settings of %s are unchecked: %s", topic, error)
+        return True
+    for name, required in REQUIRED_SETTINGS.items():
+        if name in settings and settings[name].value != required:
+            logging.error("%s needs %s=%s. Its events wait until you set that and restart the relay",
+                          topic, name, required)
+            return False
+    return True
+
+
 def relay(postgres_url: str, kafka_servers: str) -> None:
     """Run any number of these, under a supervisor that restarts them when they exit."""
     # A prepared statement would keep a plan for an empty table, and fail behind some poolers.
@@ -69,6 +87,7 @@ def relay(postgres_url: str, kafka_servers: str) -> None:
         "linger.ms": 1,
         "partitioner": "murmur2",  # as in the Java client
     })
+    admin = AdminClient({"bootstrap.servers": kafka_servers})
     in_flight: Counter[str] = Counter()
     acknowledged: list[int] = []
     bookmarks: dict[str, str] = {}  # the key at which each topic's next round starts
@@ -100,7 +119,7 @@ def relay(postgres_url: str, kafka_servers: str) -> None:
     # ANCHOR: loop
     while True:
         for (topic,) in db.execute(TOPICS).fetchall():
-            if in_flight[topic] < MAX_IN_FLIGHT:
+            if is_supported(admin, topic) and in_flight[topic] < MAX_IN_FLIGHT:
                 send(topic, claim_heads(topic))
         producer.poll(0.1)  # waits for any reply, never for one particular entry
         if acknowledged:

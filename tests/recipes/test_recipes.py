@@ -12,19 +12,26 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
 sys.path += [str(ROOT / "tools/postgres"), str(ROOT / "tools/recipe")]
+from attack_consumer import Club  # noqa: E402
 from attack_move import GATE_DDL, Site  # noqa: E402
+from attack_outbox import Shop  # noqa: E402
 from attacks import OBVIOUS_TIMEOUT_S, RECIPES, TIMEOUT_S, attacks_on, sql_for  # noqa: E402
 from safeguards import NEEDS_POSTGRESQL_16, SAFEGUARDS  # noqa: E402
 from servers import Postgres, Redis, Servers  # noqa: E402
 from trial import CallFailed, Trial, attempt  # noqa: E402
 
 COMMAND = ROOT / "tools/recipe/recipe"
+LOSSY_SETTINGS = {"cleanup.policy": "compact", "unclean.leader.election.enable": "true"}
 cleanup = ExitStack()
 servers = Servers(cleanup)
 unittest.addModuleCleanup(cleanup.close)
 
 
 class Attacked:
+    def new_trial(self):
+        file = RECIPES / f"{self.recipe}.py"
+        return Trial(self.enterContext(ExitStack()), servers, file, sql_for(self.recipe, file), TIMEOUT_S)
+
     def assert_fails(self, file, sql, attack, words):
         """A busy machine can cause some other timeout first, so a longer one gets a second try."""
         for timeout_s in (OBVIOUS_TIMEOUT_S, TIMEOUT_S):
@@ -75,9 +82,35 @@ class Cache(Attacked, unittest.TestCase):
 class Outbox(Attacked, unittest.TestCase):
     recipe, obvious_failure = "outbox", ("late-commit", "1 of 2 missing")
 
+    def test_events_for_a_topic_that_can_lose_them_stay_in_the_outbox(self):
+        trial = self.new_trial()
+        shop = Shop(trial)
+        for setting, value in LOSSY_SETTINGS.items():
+            shop.kafka.create_topic(f"with-{setting}", 1)
+            shop.kafka.configure(f"with-{setting}", setting, value)
+            shop.add("pat", 1, topic=f"with-{setting}")
+        shop.relay()
+        for number in (1, 2):
+            shop.add("ann", number)
+            shop.expect_events({"ann": number})
+        self.assertEqual(shop.db.sql("SELECT count(*) FROM outbox WHERE key = 'pat' AND due <= now()"), [(2,)])
+        for setting in LOSSY_SETTINGS:
+            self.assertEqual(trial.log.read_text().count(f"needs {setting}="), 1)
+
 
 class Consumer(Attacked, unittest.TestCase):
     recipe, obvious_failure = "consumer", ("crashes", "but the total")
+
+    def test_a_topic_that_can_lose_records_is_refused(self):
+        for setting, value in LOSSY_SETTINGS.items():
+            trial = self.new_trial()
+            club = Club(trial)
+            club.kafka.configure(club.topic, setting, value)
+            club.view("owl")
+            club.consumer("first")
+            trial.eventually(trial.errors, "the consumer did not refuse")
+            self.assertIn(f"needs {setting}=", trial.errors()[0])
+            self.assertEqual(club.db.sql("SELECT FROM offsets"), [])
 
 
 class Move(Attacked, unittest.TestCase):
@@ -85,7 +118,7 @@ class Move(Attacked, unittest.TestCase):
 
     def setUp(self):
         self.file = RECIPES / "move.py"
-        self.trial = Trial(self.enterContext(ExitStack()), servers, self.file, sql_for("move", self.file), TIMEOUT_S)
+        self.trial = self.new_trial()
 
     def step(self, site, name, exit_status=0):
         done = subprocess.run([sys.executable, self.file, name, *site.forward], capture_output=True, text=True)

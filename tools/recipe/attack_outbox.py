@@ -184,7 +184,7 @@ def rejected_event(trial: Trial) -> None:
         shop.add("small", number)
     shop.relay()
     shop.expect_events({"small": 2})
-    shop.kafka.set_max_bytes(shop.topic, 100_000)
+    shop.kafka.configure(shop.topic, "max.message.bytes", 100_000)
     shop.expect_events({"small": 2, "large": 2})
 
 

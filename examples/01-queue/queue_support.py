@@ -282,6 +282,7 @@ class Broker:
         result: Result = getattr(self, handler)(command)
         if not isinstance(result, Result):
             raise TypeError(f"{handler} must return a result such as Done() or Leased(...), but returned {result!r}")
+        self._host.returned = (result, handler)
         return result
 
     def reply(self, caller: Caller, result: Result) -> None:
@@ -319,6 +320,7 @@ class Core:
         self.mono = 0  # the monotonic clock, which is meaningless after a restart
         self.wall = 0  # the wall clock, which may jump
         self._ready: dict[str, list[Json]] = {}
+        self._output_places: dict[str, list[str]] = {}  # only in a run that is being explained
 
     def step(self, event: Json) -> None:
         """Handles one event. Its "type" determines its other fields:
@@ -340,7 +342,7 @@ class Core:
         return []
 
     def reply(self, request: Json, result: Json) -> None:
-        self._ready["replies"].append({"session": request["session"], "request": request["request"], "result": result})
+        self.__emit("replies", {"session": request["session"], "request": request["request"], "result": result})
 
     def write(self, seq: int, records: list[Json]) -> None:
         """Appends records to the log, atomically. `seq` is one more than that of the previous write.
@@ -357,7 +359,12 @@ class Core:
         task_dropped
         """
         write = {"lane": "control", "seq": str(seq), "kind": "log", "covers": "0"}
-        self._ready["writes"].append({**write, "records": list(records)})
+        self.__emit("writes", {**write, "records": list(records)})
+
+    def __emit(self, name: str, item: Json) -> None:
+        self._ready[name].append(item)
+        if self._output_places:
+            self._output_places[name].append(_caller())
 
     def answer(self, line: Json) -> Json:
         """Maps one parsed input line to its answer, without any I/O."""
@@ -365,13 +372,25 @@ class Core:
         self._ready = {"replies": [], "writes": [], "loads": [], "messages": [], "pushes": [], "closes": []}
         if line["input"]["type"] == "start":
             self.incarnation = line["input"]["incarnation"]
-        self.step(line["input"])
         answer: Json = {"ready": self._ready}
+        if "locate" in line:
+            self._output_places = answer["places"] = {"replies": [], "writes": []}
+        self.step(line["input"])
         if (timeout := self.next_timeout()) is not None:
             answer["next_timeout"] = str(timeout)
         if "show" in line:
             answer["queues"] = self.queue_infos()
         return answer
+
+
+def _caller() -> str:
+    """The line of your code that is calling this file, for explanations. Empty if there is none."""
+    frame = sys._getframe()
+    while frame.f_globals is globals():
+        if frame.f_code.co_name == "answer" or not frame.f_back:
+            return ""
+        frame = frame.f_back
+    return f"{os.path.basename(frame.f_code.co_filename)}:{frame.f_lineno}"
 
 
 _NAMES = {
@@ -410,8 +429,10 @@ class _Adapter(Core):
         self.waiting: set[Caller] = set()
         self.gone: set[Caller] = set()
         self.made_up_tokens = 0
+        self.returned: tuple[Result, str] | None = None  # in this step, and by which handler
 
     def step(self, event: Json) -> None:
+        self.returned = None
         match event["type"]:
             case "start":
                 self.start(event["recovered"])
@@ -436,8 +457,16 @@ class _Adapter(Core):
     def reply_to(self, caller: Caller, result: Result) -> None:
         if caller not in self.gone:
             self.reply(vars(caller), self.encode(result))
+            if self._output_places and self.returned and self.returned[0] is result:
+                self._output_places["replies"][-1] = self.line_of(self.returned[1])
         self.waiting.discard(caller)
         self.gone.discard(caller)
+
+    def line_of(self, handler: str) -> str:
+        code = getattr(getattr(self.broker, handler), "__code__", None)
+        if code is None or code is getattr(Broker, handler).__code__:
+            return ""
+        return f"{os.path.basename(code.co_filename)}:{code.co_firstlineno}"
 
     def encode(self, item: object) -> Json:
         wire: Json = {"type": _NAMES[type(item)]} if type(item) in _NAMES else {}

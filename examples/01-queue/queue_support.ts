@@ -126,6 +126,7 @@ export class Broker {
     const handler = camelCase(`on_${command.type}`) as "onAck";
     const result = this[handler](command as Ack);
     if (!result?.type) throw new TypeError(`${handler} must return a result such as { type: "done" }`);
+    this.#host.returned = { result, handler };
     return result;
   }
 
@@ -200,7 +201,14 @@ export type Event =
   | { type: "timeout" };
 
 type Config = { max_queue_length: number; default_attempts: number; backoff_ms: number; max_backoff_ms: number };
-type Line = { now: { mono: string; wall: string }; input: Event; config?: Config; seed?: string; show?: boolean };
+type Line = {
+  now: { mono: string; wall: string };
+  input: Event;
+  config?: Config;
+  seed?: string;
+  show?: boolean;
+  locate?: boolean;
+};
 
 export const refused = (reason: string): Json => ({ type: "refused", reason });
 
@@ -209,6 +217,7 @@ export abstract class Core {
   protected incarnation = "0"; // counts the starts of the broker
   protected mono = 0; // the monotonic clock, which is meaningless after a restart
   protected wall = 0; // the wall clock, which may jump
+  protected outputPlaces?: Record<string, string[]>; // only in a run that is being explained
   #random: number;
   #replies: Json[] = [];
   #writes: Json[] = [];
@@ -238,25 +247,44 @@ export abstract class Core {
 
   protected reply({ session, request }: Request, result: Json): void {
     this.#replies.push({ session, request, result });
+    this.outputPlaces?.replies.push(callingLine());
   }
 
   /** Appends records to the log, atomically. `seq` is one more than that of the previous write. */
   protected write(seq: number, records: LogRecord[]): void {
     this.#writes.push({ lane: "control", seq: String(seq), kind: "log", covers: "0", records: [...records] });
+    this.outputPlaces?.writes.push(callingLine());
   }
 
   /** Maps one parsed input line to its answer, without any I/O. */
-  answer({ now, input, show }: Line): Json {
+  answer({ now, input, show, locate }: Line): Json {
     [this.mono, this.wall] = [Number(now.mono), Number(now.wall)];
     if (input.type === "start") this.incarnation = input.incarnation;
+    if (locate) this.outputPlaces = { replies: [], writes: [] };
     this.step(input);
     const [replies, writes, timeout] = [this.#replies.splice(0), this.#writes.splice(0), this.nextTimeout()];
     return {
       ready: { replies, writes, loads: [], messages: [], pushes: [], closes: [] },
       next_timeout: timeout === Infinity ? undefined : String(timeout),
+      places: this.outputPlaces,
       queues: show ? this.queueInfos() : undefined,
     };
   }
+}
+
+/** The line of your code that is calling this file, for explanations. Empty if there is none. */
+function callingLine(): string {
+  const [inStep] = (new Error().stack ?? "").split(/\banswer(?: \(|@).*_support\.ts/);
+  return inStep.match(/\/((?!\w+_support\.)[\w.-]+\.ts:\d+):\d/)?.[1] ?? "";
+}
+
+/** The line that declares this method. JavaScript cannot ask a function for its line, so this reads the file. */
+function lineOf(handler: string): string {
+  const main = process.argv[1];
+  const source = process.env.LAB_BROWSER_SOURCE ?? process.getBuiltinModule("node:fs").readFileSync(main, "utf8");
+  const declaration = new RegExp(`^\\s*(?:\\w+ )*${handler}\\s*[(=]`);
+  const lines = source.split("\n").flatMap((line, index) => (declaration.test(line) ? [index + 1] : []));
+  return lines.length === 1 ? `${main.split("/").at(-1)}:${lines[0]}` : "";
 }
 
 const TIMES = ["at", "expires_at", "enqueued_at"];
@@ -292,6 +320,7 @@ class Adapter extends Core {
   readonly #waiting = new Map<Caller, boolean>(); // whether its client is still connected
   #broker?: Broker;
   #madeUpTokens = 0;
+  returned?: { result: Result; handler: string }; // in this step
 
   constructor(BrokerClass: typeof Broker, config: Config, seed: bigint) {
     super(config, seed);
@@ -299,6 +328,7 @@ class Adapter extends Core {
   }
 
   step(event: Event): void {
+    this.returned = undefined;
     if (event.type === "start") {
       const records = event.recovered.log.flatMap((write) => write.records.map(decode)) as Change[];
       this.#broker = new this.#BrokerClass(this);
@@ -321,7 +351,9 @@ class Adapter extends Core {
   replyTo(caller: Caller, result: Result): void {
     const isGone = this.#waiting.get(caller) === false;
     this.#waiting.delete(caller);
-    if (!isGone) this.reply(caller as Request, { ...result, ...this.#encodeTasks(result) });
+    if (isGone) return;
+    this.reply(caller as Request, { ...result, ...this.#encodeTasks(result) });
+    if (this.returned?.result === result) this.outputPlaces?.replies.splice(-1, 1, lineOf(this.returned.handler));
   }
 
   #encodeTasks(result: Result): Json {

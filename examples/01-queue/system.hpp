@@ -55,13 +55,15 @@ struct CoreAnswer {
   std::optional<core::Instant> next_timeout;
   std::optional<std::uint64_t> digest;
   std::optional<std::vector<QueueInfo>> queues;  // as in the reply to list_queues
+  std::optional<child::OutputPlaces> places = {};
 };
 
 constexpr auto describe(wire::Type<CoreAnswer>) {
   return wire::record<121>("core_answer", wire::field<1>("ready", &CoreAnswer::ready),
                            wire::field<2>("next_timeout", &CoreAnswer::next_timeout),
                            wire::field<3>("digest", &CoreAnswer::digest),
-                           wire::field<4>("queues", &CoreAnswer::queues));
+                           wire::field<4>("queues", &CoreAnswer::queues),
+                           wire::field<5>("places", &CoreAnswer::places));
 }
 
 struct Definition : sys::Defaults<Protocol, View> {

@@ -170,6 +170,7 @@ class Node:
         self.starts = 0  # how often this node has started
         self._members: list[Json] = config["members"]
         self._ready: Json = {}
+        self.__places: dict[str, list[str]] | None = None  # only in a run that is being explained
         self._timer_us: int | None = None
         self._last_number = 0
         self._last_write = 0
@@ -185,13 +186,13 @@ class Node:
     def on_timeout(self) -> None: ...
 
     def reply(self, request: Request, result: Result) -> None:
-        self._ready["replies"].append(request.address | {"result": _encode(result)})
+        self.__emit("replies", request.address | {"result": _encode(result)})
 
     def persist(self, record: Record, then: Callable[[], None]) -> None:
         """Appends the record to the log, and calls `then` once it is durable."""
         self._last_write += 1
         write = {"lane": "control", "seq": str(self._last_write), "kind": "log", "covers": "0"}
-        self._ready["writes"].append(write | {"records": [_encode(record)]})
+        self.__emit("writes", write | {"records": [_encode(record)]})
         self._unsynced.append((self._last_write, then))
 
     def connect(self) -> None:
@@ -203,7 +204,7 @@ class Node:
         if to == self.id:
             self.on_message(to, message)
         else:
-            self._ready["messages"].append({"to": to, "lane": "control", "message": _encode(message)})
+            self.__emit("messages", {"to": to, "lane": "control", "message": _encode(message)})
 
     def broadcast(self, message: Message) -> None:
         """To all other nodes."""
@@ -221,10 +222,18 @@ class Node:
 
     # ---- The line protocol ------------------------------------------------------------------------
 
+    def __emit(self, name: str, item: Json) -> None:
+        self._ready[name].append(item)
+        if self.__places is not None:
+            self.__places.setdefault(name, []).append(_caller())
+
     def step(self, line: Json) -> Json:
         """Maps one parsed input line to its answer. It does no I/O, so any host can call it."""
         self.now_ms = int(line["now"]["mono"]) / 1000
         self._ready = {"writes": [], "loads": [], "messages": [], "replies": [], "pushes": [], "closes": []}
+        answer: Json = {"ready": self._ready}
+        if "locate" in line:
+            self.__places = answer["places"] = {}
         event = line["input"]
         match event["type"]:
             case "start":
@@ -241,7 +250,7 @@ class Node:
             case "timeout":
                 self._timer_us = None
                 self.on_timeout()
-        return {"ready": self._ready} | ({} if self._timer_us is None else {"next_timeout": str(self._timer_us)})
+        return answer | ({} if self._timer_us is None else {"next_timeout": str(self._timer_us)})
 
     def _request(self, command: Json, address: Json) -> None:
         request = Request(command["key"], command["level"], _version(command["at_least"]), address)
@@ -252,6 +261,16 @@ class Node:
                 self.on_delete(request)
             case "get":
                 self.on_get(request)
+
+
+def _caller() -> str:
+    """The line of your code that is calling this file, for explanations. Empty if there is none."""
+    frame = sys._getframe()
+    while frame.f_globals is globals():
+        if frame.f_code.co_name == "step" or not frame.f_back:
+            return ""
+        frame = frame.f_back
+    return f"{os.path.basename(frame.f_code.co_filename)}:{frame.f_lineno}"
 
 
 # On the wire, 64-bit integers are strings of digits, values are base64, and None is left out.

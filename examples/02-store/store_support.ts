@@ -60,6 +60,7 @@ export class Node {
   starts = 0; // how often this node has started
   #members: Config["members"];
   #ready: Record<string, object[]> = {};
+  #places: Record<string, string[]> | undefined; // only in a run that is being explained
   #timerUs: number | undefined;
   #lastNumber = 0;
   #lastWrite = 0;
@@ -85,13 +86,13 @@ export class Node {
   onTimeout(): void {}
 
   reply(request: Request, result: Result): void {
-    this.#ready.replies.push({ ...request.address, result: toWire(result) });
+    this.#emit("replies", { ...request.address, result: toWire(result) });
   }
 
   /** Appends the record to the log, and calls `onDurable` once it is on disk. */
   persist(record: DiskRecord, onDurable: () => void): void {
     const write = ++this.#lastWrite;
-    this.#ready.writes.push({
+    this.#emit("writes", {
       lane: "control",
       seq: String(write),
       kind: "log",
@@ -109,7 +110,7 @@ export class Node {
   /** A message to this node arrives at once. Any other may be lost, delayed or duplicated. */
   send(to: number, message: Message): void {
     if (to === this.id) this.onMessage(to, message);
-    else this.#ready.messages.push({ to, lane: "control", message: toWire({ ...UNUSED[message.type], ...message }) });
+    else this.#emit("messages", { to, lane: "control", message: toWire({ ...UNUSED[message.type], ...message }) });
   }
 
   /** To all other nodes. */
@@ -129,10 +130,16 @@ export class Node {
 
   // ---- The line protocol ------------------------------------------------------------------------
 
+  #emit(list: string, item: object): void {
+    this.#ready[list].push(item);
+    this.#places?.[list].push(callingLine());
+  }
+
   /** Maps one parsed input line to its answer. It does no I/O, so any host can call it. */
-  step({ now, input }: Line): object {
+  step({ now, input, locate }: Line): object {
     this.nowMs = Number(now.mono) / 1000;
     this.#ready = { writes: [], loads: [], messages: [], replies: [], pushes: [], closes: [] };
+    if (locate) this.#places = { writes: [], messages: [], replies: [], pushes: [] };
     if (input.type === "start") {
       this.starts = Number(input.incarnation);
       this.#lastWrite = Number(input.recovered.last_control);
@@ -156,7 +163,7 @@ export class Node {
       this.#timerUs = undefined;
       this.onTimeout();
     }
-    return { ready: this.#ready, next_timeout: this.#timerUs?.toString() };
+    return { ready: this.#ready, places: this.#places, next_timeout: this.#timerUs?.toString() };
   }
 }
 
@@ -174,7 +181,13 @@ type Input =
   | { type: "receive"; from: number; message: Message }
   | { type: "persisted"; seq: string }
   | { type: "timeout" };
-type Line = { now: { mono: string }; config?: Config; input: Input };
+type Line = { now: { mono: string }; config?: Config; input: Input; locate?: boolean };
+
+/** The line of your code that is calling this file, for explanations. Empty if there is none. */
+function callingLine(): string {
+  const [inStep] = (new Error().stack ?? "").split(/\bstep(?: \(|@).*_support\.ts/);
+  return inStep.match(/\/((?!\w+_support\.)[\w.-]+\.ts:\d+):\d/)?.[1] ?? "";
+}
 
 /** Fields that the protocol requires, but only the complete node uses. */
 const UNUSED: Record<string, object> = { heartbeat: { hears_majority: true, copies: "0" }, compare: { after: "" } };

@@ -169,6 +169,7 @@ class Node:
         self.now_ms = 0  # a monotonic clock
         self.unix_time = 0
         self._ready: Json = {}
+        self.__places: dict[str, list[str]] | None = None  # only in a run that is being explained
         self._timer_ms: int | None = None
         self._last_write = self._last_durable = 0
         self._waiting: deque[tuple[int, Callable[[], None]]] = deque()
@@ -202,15 +203,15 @@ class Node:
 
     def reply(self, request: Request, result: Result) -> None:
         caller = {"session": str(request.connection), "request": str(request.id)}
-        self._ready["replies"].append({**caller, "result": _encode(result)})
+        self.__emit("replies", {**caller, "result": _encode(result)})
 
     def send(self, connection: Connection, event: Message | Presence) -> None:
         if not isinstance(connection, int) or not isinstance(event, Message | Presence):
             raise TypeError(f"send() takes a connection and one message, but got {connection!r} and {event!r}")
-        self._ready["pushes"].append({"sessions": [str(connection)], "event": _encode(event)})
+        self.__emit("pushes", {"sessions": [str(connection)], "event": _encode(event)})
 
     def send_to_peer(self, node: int, message: PeerMessage) -> None:
-        self._ready["messages"].append({"to": node, "lane": "control", "message": _encode(message)})
+        self.__emit("messages", {"to": node, "lane": "control", "message": _encode(message)})
 
     def set_timer(self, delay_ms: int) -> None:
         self._timer_ms = self.now_ms + delay_ms
@@ -219,7 +220,7 @@ class Node:
         """Starts appending a message to the disk. A crash can still lose it."""
         self._last_write += 1
         write = {"lane": "control", "seq": str(self._last_write), "kind": "log", "covers": "0"}
-        self._ready["writes"].append({**write, "records": [_encode(message)]})
+        self.__emit("writes", {**write, "records": [_encode(message)]})
 
     def when_durable(self, action: Callable[[], None]) -> None:
         """Runs `action` once everything saved so far is durable. Actions run in order."""
@@ -232,10 +233,18 @@ class Node:
 
     # ---- The line protocol --------------------------------------------------------------------
 
+    def __emit(self, name: str, item: Json) -> None:
+        self._ready[name].append(item)
+        if self.__places is not None:
+            self.__places.setdefault(name, []).append(_caller())
+
     def step(self, line: Json) -> Json:
         """Maps one parsed input line to its answer. It does no I/O, so any host can call it."""
         self.now_ms, self.unix_time = int(line["now"]["mono"]) // 1000, int(line["now"]["wall"]) // 1_000_000
         self._ready = {"writes": [], "loads": [], "messages": [], "replies": [], "pushes": [], "closes": []}
+        answer: Json = {"ready": self._ready}
+        if "locate" in line:
+            self.__places = answer["places"] = {}
         event = line["input"]
         match event["type"]:
             case "start":
@@ -259,7 +268,17 @@ class Node:
                 self.on_timeout()
         while self._waiting and self._waiting[0][0] <= self._last_durable:
             self._waiting.popleft()[1]()
-        return {"ready": self._ready} | ({} if self._timer_ms is None else {"next_timeout": str(self._timer_ms * 1000)})
+        return answer | ({} if self._timer_ms is None else {"next_timeout": str(self._timer_ms * 1000)})
+
+
+def _caller() -> str:
+    """The line of your code that is calling this file, for explanations. Empty if there is none."""
+    frame = sys._getframe()
+    while frame.f_globals is globals():
+        if frame.f_code.co_name == "step" or not frame.f_back:
+            return ""
+        frame = frame.f_back
+    return f"{os.path.basename(frame.f_code.co_filename)}:{frame.f_lineno}"
 
 
 _TYPES = {kind.__name__.lower(): kind for kind in get_args(Command | Result | PeerMessage | Message | Follow)}

@@ -76,6 +76,7 @@ export class Node {
   nowMs = 0; // a monotonic clock
   unixTime = 0;
   #ready: Record<string, object[]> = {};
+  #places: Record<string, string[]> | undefined; // only in a run that is being explained
   #timerMs: number | undefined;
   #lastWrite = 0;
   #lastDurable = 0;
@@ -105,18 +106,18 @@ export class Node {
   onTimeout(): void {}
 
   reply(request: Request, result: Result): void {
-    this.#ready.replies.push({ session: String(request.connection), request: request.id, result: encode(result) });
+    this.#emit("replies", { session: String(request.connection), request: request.id, result: encode(result) });
   }
 
   send(connection: Connection, event: Message | Presence): void {
     if (typeof connection !== "number" || event?.room === undefined) {
       throw new TypeError(`send() takes a connection and one message, but got ${JSON.stringify([connection, event])}`);
     }
-    this.#ready.pushes.push({ sessions: [String(connection)], event: encode(event) });
+    this.#emit("pushes", { sessions: [String(connection)], event: encode(event) });
   }
 
   sendToPeer(node: number, message: PeerMessage): void {
-    this.#ready.messages.push({ to: node, lane: "control", message: encode(message) });
+    this.#emit("messages", { to: node, lane: "control", message: encode(message) });
   }
 
   setTimer(delayMs: number): void {
@@ -126,7 +127,7 @@ export class Node {
   /** Starts appending a message to the disk. A crash can still lose it. */
   save(message: Message): void {
     const seq = String(++this.#lastWrite);
-    this.#ready.writes.push({ lane: "control", seq, kind: "log", covers: "0", records: [encode(message)] });
+    this.#emit("writes", { lane: "control", seq, kind: "log", covers: "0", records: [encode(message)] });
   }
 
   /** Runs `action` once everything saved so far is durable. Actions run in order. */
@@ -142,15 +143,22 @@ export class Node {
 
   // ---- The line protocol ------------------------------------------------------------------------
 
+  #emit(list: string, item: object): void {
+    this.#ready[list].push(item);
+    this.#places?.[list].push(callingLine());
+  }
+
   /** Maps one parsed input line to its answer. It does no I/O, so any host can call it. */
-  step({ now, config, input }: Line): object {
+  step({ now, config, input, locate }: Line): object {
     this.nowMs = Math.floor(Number(now.mono) / 1000);
     this.unixTime = Math.floor(Number(now.wall) / 1_000_000);
     this.#ready = { writes: [], loads: [], messages: [], replies: [], pushes: [], closes: [] };
+    if (locate) this.#places = { writes: [], messages: [], replies: [], pushes: [] };
     if (config) this.#ready.peers = this.config.id === this.config.broker ? [] : config.members.slice(0, 1);
     this.#dispatch(input);
     while (this.#waiting.length > 0 && this.#waiting[0].write <= this.#lastDurable) this.#waiting.shift()?.action();
-    return { ready: this.#ready, next_timeout: this.#timerMs === undefined ? undefined : String(this.#timerMs * 1000) };
+    const next_timeout = this.#timerMs === undefined ? undefined : String(this.#timerMs * 1000);
+    return { ready: this.#ready, places: this.#places, next_timeout };
   }
 
   #dispatch(input: Input): void {
@@ -190,7 +198,18 @@ type Input =
   | { type: "persisted"; seq: string }
   | { type: "timeout" | "room" };
 type Settings = Record<"self" | "shown_messages" | "report_ms" | "silence_ms" | "ask_again_ms", number>;
-type Line = { now: { mono: string; wall: string }; config?: Settings & { members: { id: number }[] }; input: Input };
+type Line = {
+  now: { mono: string; wall: string };
+  config?: Settings & { members: { id: number }[] };
+  input: Input;
+  locate?: boolean;
+};
+
+/** The line of your code that is calling this file, for explanations. Empty if there is none. */
+function callingLine(): string {
+  const [inStep] = (new Error().stack ?? "").split(/\bstep(?: \(|@).*_support\.ts/);
+  return inStep.match(/\/((?!\w+_support\.)[\w.-]+\.ts:\d+):\d/)?.[1] ?? "";
+}
 
 /** Adds the fields that are required on the wire, but that only the C++ chat uses. */
 function encode(record: Message | Result | PeerMessage): object {

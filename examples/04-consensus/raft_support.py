@@ -112,10 +112,11 @@ class Server(ABC):
         self._clients: dict[Command, tuple[int, Json]] = {}  # deadline and request, oldest first
         self._saved_log: list[Entry] = []
         self._records: list[Json] = []  # saved in this step
-        self._output: list[tuple[str, Json]] = []  # sent in this step, with the list of `ready` it goes to
-        self._held: deque[tuple[int, str, Json]] = deque()  # output, and the write that it waits for
+        self._output: list[tuple[str, Json, str]] = []  # sent in this step: its list in `ready`, the item, its place
+        self._held: deque[tuple[int, str, Json, str]] = deque()  # output, and the write that it waits for
         self._last_write = 0
         self._last_durable = 0
+        self.__places: dict[str, list[str]] = {}  # only in a run that is being explained
 
     @abstractmethod
     def on_start(self, saved: Saved) -> None: ...
@@ -152,7 +153,8 @@ class Server(ABC):
 
     def send(self, to: int, message: Message) -> None:
         """The message may be lost, delayed, duplicated or reordered."""
-        self._output.append(("messages", {"to": to, "lane": "control", "message": _encode(message)}))
+        item = {"to": to, "lane": "control", "message": _encode(message)}
+        self._output.append(("messages", item, _caller() if self.__places else ""))
 
     def batch(self, log: list[Entry], first: int) -> list[Entry]:
         """The entries from index `first` on that fit in one message."""
@@ -174,7 +176,7 @@ class Server(ABC):
             self._reply(request, type="executed", answer=answer)
 
     def save_term_and_vote(self, term: int, voted_for: int | None) -> None:
-        self._records.append({"type": "term_and_vote", "current_term": str(term), "voted_for": voted_for or 0})
+        self.__save({"type": "term_and_vote", "current_term": str(term), "voted_for": voted_for or 0})
 
     def save_log(self, first: int, entries: list[Entry]) -> None:
         """Replaces the saved log from index `first` (1 or more) on with `entries`."""
@@ -187,14 +189,22 @@ class Server(ABC):
             same += 1
         self._saved_log[first:] = entries
         changed = _encode_entries(entries[same:])
-        self._records.append({"type": "log_from", "first": str(first + same), "entries": changed})
+        self.__save({"type": "log_from", "first": str(first + same), "entries": changed})
 
     # ---- The line protocol --------------------------------------------------------------------
+
+    def __save(self, record: Json) -> None:
+        self._records.append(record)
+        if self.__places:
+            self.__places["writes"] = [_caller()]  # a step makes one write, so its last save counts
 
     def step(self, line: Json) -> Json:
         """Maps one parsed input line to its answer. It does no I/O, so any host can call it."""
         self._now_us = int(line["now"]["mono"])
         ready: Json = {"writes": [], "loads": [], "messages": [], "replies": [], "pushes": [], "closes": []}
+        answer: Json = {"ready": ready}
+        if "locate" in line:
+            self.__places = answer["places"] = {"messages": [], "replies": []}
         event = line["input"]
         match event["type"]:
             case "start":
@@ -216,7 +226,9 @@ class Server(ABC):
         if self._clients:
             oldest, _ = next(iter(self._clients.values()))
             deadline = oldest if deadline is None else min(deadline, oldest)
-        return {"ready": ready} if deadline is None else {"ready": ready, "next_timeout": str(deadline)}
+        if deadline is not None:
+            answer["next_timeout"] = str(deadline)
+        return answer
 
     def _receive(self, sender: int, message: Json) -> None:
         kind, term = message["type"], int(message.get("term", 0))
@@ -258,7 +270,7 @@ class Server(ABC):
 
     def _reply(self, request: Json, **result: object) -> None:
         reply = {"session": request["session"], "request": request["request"], "result": result}
-        self._output.append(("replies", reply))
+        self._output.append(("replies", reply, _caller() if self.__places else ""))
 
     def _expire(self) -> None:
         for command, (deadline, request) in list(self._clients.items()):
@@ -275,12 +287,24 @@ class Server(ABC):
             write = {"lane": "control", "seq": str(self._last_write), "kind": "log", "covers": "0"}
             ready["writes"].append({**write, "records": self._records})
             self._records = []
-        for name, item in self._output:
-            self._held.append((self._last_write, name, item))
+        for name, item, place in self._output:
+            self._held.append((self._last_write, name, item, place))
         self._output.clear()
         while self._held and self._held[0][0] <= self._last_durable:
-            _, name, item = self._held.popleft()
+            _, name, item, place = self._held.popleft()
             ready[name].append(item)
+            if self.__places:
+                self.__places[name].append(place)
+
+
+def _caller() -> str:
+    """The line of your code that is calling this file, for explanations. Empty if there is none."""
+    frame = sys._getframe()
+    while frame.f_globals is globals():
+        if frame.f_code.co_name == "step" or not frame.f_back:
+            return ""
+        frame = frame.f_back
+    return f"{os.path.basename(frame.f_code.co_filename)}:{frame.f_lineno}"
 
 
 def _encode(message: Message) -> Json:

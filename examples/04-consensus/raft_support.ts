@@ -73,6 +73,7 @@ export abstract class Server {
   #held: (Output & { afterWrite: number })[] = [];
   #lastWrite = 0;
   #lastDurable = 0;
+  #places: Record<string, string[]> | undefined; // only in a run that is being explained
 
   constructor(config: Config, seed: bigint) {
     this.id = config.self;
@@ -115,7 +116,7 @@ export abstract class Server {
 
   /** The message may be lost, delayed, duplicated or reordered. */
   send(to: number, message: Message): void {
-    this.#output.push({ list: "messages", item: { to, lane: "control", message: encode(message) } });
+    this.#emit("messages", { to, lane: "control", message: encode(message) });
   }
 
   /** The entries from index `first` on that fit in one message. */
@@ -138,7 +139,7 @@ export abstract class Server {
   }
 
   saveTermAndVote(term: number, votedFor: number | null): void {
-    this.#records.push({ type: "term_and_vote", current_term: String(term), voted_for: votedFor ?? 0 });
+    this.#save({ type: "term_and_vote", current_term: String(term), voted_for: votedFor ?? 0 });
   }
 
   /** Replaces the saved log from index `first` (1 or more) on with `entries`. */
@@ -148,15 +149,25 @@ export abstract class Server {
     const old = this.#savedLog.splice(first, Infinity, ...encoded);
     let same = 0; // these are not written again, because a whole log may not fit in one write
     while (old[same] && old[same].term === encoded[same]?.term && old[same].payload === encoded[same].payload) same++;
-    this.#records.push({ type: "log_from", first: String(first + same), entries: encoded.slice(same) });
+    this.#save({ type: "log_from", first: String(first + same), entries: encoded.slice(same) });
   }
 
   // ---- The line protocol ------------------------------------------------------------------------
 
+  #emit(list: Output["list"], item: object): void {
+    this.#output.push({ list, item, place: this.#places ? callingLine() : "" });
+  }
+
+  #save(record: DiskRecord): void {
+    this.#records.push(record);
+    if (this.#places) this.#places.writes = [callingLine()]; // a step makes one write, so its last save counts
+  }
+
   /** Maps one parsed input line to its answer. It does no I/O, so any host can call it. */
-  step({ now, input }: Line): object {
+  step({ now, input, locate }: Line): object {
     this.#nowUs = Number(now.mono);
     const ready: Ready = { writes: [], loads: [], messages: [], replies: [], pushes: [], closes: [] };
+    if (locate) this.#places = { messages: [], replies: [] };
     if (input.type === "start") {
       ready.peers = this.#config.members.filter(({ id }) => id !== this.id);
       this.#lastWrite = this.#lastDurable = Number(input.recovered.last_control);
@@ -170,7 +181,7 @@ export abstract class Server {
     this.#flush(ready);
     const [oldestClient] = this.#clients.values();
     const deadlineUs = Math.min(this.#timerUs, oldestClient?.deadlineUs ?? Infinity);
-    return deadlineUs === Infinity ? { ready } : { ready, next_timeout: String(deadlineUs) };
+    return { ready, places: this.#places, next_timeout: deadlineUs === Infinity ? undefined : String(deadlineUs) };
   }
 
   #receive(sender: number, message: WireMessage): void {
@@ -226,7 +237,7 @@ export abstract class Server {
   }
 
   #reply({ session, request }: Request, result: object): void {
-    this.#output.push({ list: "replies", item: { session, request, result } });
+    this.#emit("replies", { session, request, result });
   }
 
   #expire(): void {
@@ -245,9 +256,12 @@ export abstract class Server {
       const seq = String(++this.#lastWrite);
       ready.writes.push({ lane: "control", seq, kind: "log", covers: "0", records: this.#records.splice(0) });
     }
-    for (const { list, item } of this.#output.splice(0)) this.#held.push({ list, item, afterWrite: this.#lastWrite });
+    for (const { list, item, place } of this.#output.splice(0)) {
+      this.#held.push({ list, item, place, afterWrite: this.#lastWrite });
+    }
     while (this.#held.length > 0 && this.#held[0].afterWrite <= this.#lastDurable) {
       ready[this.#held[0].list].push(this.#held[0].item);
+      this.#places?.[this.#held[0].list].push(this.#held[0].place);
       this.#held.shift();
     }
   }
@@ -284,9 +298,15 @@ type Input =
   | { type: "persisted"; seq: string }
   | { type: "timeout" }
   | Request;
-type Line = { now: { mono: string }; config?: Config; seed?: string; input: Input };
+type Line = { now: { mono: string }; config?: Config; seed?: string; input: Input; locate?: boolean };
 type Ready = Record<string, object[]>;
-type Output = { list: "messages" | "replies"; item: object };
+type Output = { list: "messages" | "replies"; item: object; place: string };
+
+/** The line of your code that is calling this file, for explanations. Empty if there is none. */
+function callingLine(): string {
+  const [inStep] = (new Error().stack ?? "").split(/\bstep(?: \(|@).*_support\.ts/);
+  return inStep.match(/\/((?!\w+_support\.)[\w.-]+\.ts:\d+):\d/)?.[1] ?? "";
+}
 
 const encodeEntry = ({ term, command }: Entry): WireEntry => ({ term: String(term), payload: command });
 const decodeEntry = ({ term, payload }: WireEntry): Entry => ({ term: Number(term), command: payload });

@@ -1,6 +1,7 @@
 // The main program of every check. The answer is linked in, or runs as --core COMMAND.
 //
 //   PROGRAM test [GoogleTest's flags]   the scripted tests; --events adds a report of each failure
+//                                       and --locate the lines that made its outputs
 //   PROGRAM sim|replay ...              the simulator, with the flags of child/asked.hpp
 //   PROGRAM core                        the answer as a process, for a real node's --core
 //
@@ -11,12 +12,14 @@
 #include <chrono>
 #include <cstdio>
 #include <cstdlib>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "answer.hpp"
 #include "child/asked.hpp"
+#include "core/places.hpp"
 #include "gtest/gtest.h"
 #include "harness.hpp"
 #include "sim/shrink.hpp"
@@ -70,6 +73,8 @@ int main(int argc, char** argv) {
   if (is_at(1, "test")) {
     testing::InitGoogleTest(&argc, argv);
     exercise::show_prints_in_tests(std::erase(words, std::string_view("--events")) > 0);
+    std::optional<core::Places> places;
+    if (std::erase(words, std::string_view("--locate")) > 0) places.emplace();
     return RUN_ALL_TESTS();
   }
   if (is_at(1, "core") && harness.answer_lines != nullptr) return harness.answer_lines();
@@ -78,6 +83,13 @@ int main(int argc, char** argv) {
   // A client may well draw its own jitter, and a core's numbered promises have been checked first.
   if (harness.answer_lines != nullptr && !is_advisory) {
     program = sys::requiring_determinism(program, suspects);
+  }
+  if (program.narrate) {
+    program.narrate = [narrate = program.narrate](const sim::Plan& plan,
+                                                  const sim::Finding& found) {
+      const core::Places places;
+      return narrate(plan, found);
+    };
   }
   return sim::run_program(program, static_cast<int>(words.size()), words.data());
 }

@@ -3,7 +3,6 @@
 
 #include <algorithm>
 #include <cstddef>
-#include <functional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -51,18 +50,13 @@ inline void expect_names(const std::vector<std::string>& got,
 }
 
 /// The base of a fixture whose tests have large examples.
-class Narrator {
+class Narrator : public Fixture {
  public:
   void tell(std::string_view event) const { exercise::tell(event); }
 
-  void summarize(std::string_view summary, const std::function<void()>& steps) const {
-    constexpr std::size_t told_events = 8;
-    exercise::summarize(summary, steps, told_events);
-  }
-
   bool expect(bool holds, std::string_view expected, std::string_view got,
-              std::string_view advice = "") const {
-    return has_failed() ? holds : exercise::expect(holds, expected, got, advice);
+              std::string_view advice = "", sim::OutputId rejected = {}) const {
+    return has_failed() ? holds : exercise::expect(holds, expected, got, advice, rejected);
   }
 };
 

@@ -11,6 +11,8 @@
 #include <string>
 #include <string_view>
 
+#include "sim/outputs.hpp"
+
 namespace sim {
 struct Moment;
 struct Report;
@@ -22,18 +24,27 @@ namespace exercise {
 void tell(std::string_view event);
 /// An event without a text is only drawn.
 void tell(sim::Moment event);
+/// An event on that actor's lane.
+void tell_at(const std::string& actor, const std::string& event);
 /// An event that is drawn as an arrow between two actors (sim::Arrow).
 void tell_arrow(const std::string& from, const std::string& to, const std::string& label,
                 const std::string& event);
-/// Tells "  -> REPLY". It is the failing step if expect() then gets `reply`.
-void tell_reply(const std::string& from, const std::string& to, const std::string& reply);
+/// Tells "  -> REPLY", and returns its ID. By default, it is a new output from an unknown line.
+sim::OutputId tell_reply(const std::string& from, const std::string& to, const std::string& reply,
+                         sim::Origin origin = {});
+void tell_no_reply(const std::string& from);
 
-/// Tells `summary` instead of the events of `steps`. If they fail, the diagram shows their last
-/// events, and the story gets the last `told` of them.
-void summarize(std::string_view summary, const std::function<void()>& steps, std::size_t told = 0);
+/// The base of every fixture.
+struct Fixture {
+  /// Tells `summary` instead of the events of `steps`, and if they fail, their last events too.
+  static void summarize(std::string_view summary, const std::function<void()>& steps);
+  /// Numbers the answer's outputs in the current test.
+  static sim::Outputs& outputs();
+};
 
-/// Makes the latest event with this text the failing step.
-void blame(const std::string& event);
+/// For the failure that follows: the output that is wrong, whether or not the story has told it.
+/// Without an arrow, `event` is instead what the test has observed.
+void mark(const sim::Moment& event);
 
 /// Of the current test. A fixture may set its names and its state.
 sim::Report& report();
@@ -41,13 +52,14 @@ sim::Report& report();
 /// Adds what the answer has printed since the last event, attributed to `who`.
 void tell_prints(std::string_view who = "your code");
 
-/// Fails the test unless `holds`. Returns `holds`. `advice` is one or more sentences.
+/// Fails the test unless `holds`. Returns `holds`. `advice` is one or more sentences. `rejected`
+/// is the output that `got` describes, if there is one.
 bool expect(bool holds, std::string_view expected, std::string_view got,
-            std::string_view advice = "");
+            std::string_view advice = "", sim::OutputId rejected = {});
 
 inline bool expect_text(std::string_view got, std::string_view expected,
-                        std::string_view advice = "") {
-  return expect(got == expected, expected, got, advice);
+                        std::string_view advice = "", sim::OutputId rejected = {}) {
+  return expect(got == expected, expected, got, advice, rejected);
 }
 
 /// Makes every test's failure show its prints. Call it after InitGoogleTest().

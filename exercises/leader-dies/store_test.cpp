@@ -18,6 +18,10 @@ void expect_leader(Solo& node, std::uint32_t self, const std::vector<std::uint32
   }
   node.pass(100ms);
   const std::vector<Heartbeat> sent = node.take<Heartbeat>(1);
+  if (!sent.empty() && sent.back().leader.value != highest) {
+    node.reject_last_taken(
+        1, "heartbeat: node " + std::to_string(sent.back().leader.value) + " leads");
+  }
   exercise::expect_text(
       sent.empty() ? "no heartbeat"
                    : "leader() returns " + std::to_string(sent.back().leader.value),
@@ -80,8 +84,7 @@ TEST(LeaderDies, NobodyTakesOverBeforeTheTimeout) {
   bench.kill(3);
   bench.pass(350ms);  // its last heartbeat is at most 100 ms older than that
   bench.does_not_accept(put("alps", "lake.jpg", Level::one), 2,
-                        "Node 2 took over before the timeout of 500 ms. Do you compare the silence "
-                        "with silence_ms, and are both in the same unit?");
+                        "Node 3 has been silent for at most 450 ms, and silence_ms is 500.");
 }
 
 TEST(LeaderDies, ANodeIsLiveForExactlyTheConfiguredTimeout) {

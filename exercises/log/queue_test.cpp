@@ -59,7 +59,7 @@ TEST(Log, AListOfDeadLettersWaitsForTheWriteThatAddedOne) {
   broker.ask("Ann nacks its only attempt", Nack{photos, held(broker.gets("Ann", owl))});
   broker.expect(broker.ask("Pat lists the dead letters", ListDead{photos, {}, 10}) == 0,
                 "no reply yet", "A crash could still undo the nack, so even a read must wait.");
-  broker.expect(broker.persist() == 2, "two replies", "Both replies waited for this write.");
+  broker.expect_replies(broker.persist(), 2, "two replies", "Both replies waited for this write.");
 }
 
 TEST(Log, ADurableWriteReleasesOnlyItsOwnReplies) {
@@ -77,8 +77,8 @@ TEST(Log, ADurableWriteReleasesOnlyItsOwnReplies) {
   std::size_t replies = broker.persist_oldest();
   broker.expect(replies <= 1, "at most one reply", "The later writes can still be lost.");
   replies += broker.persist();
-  broker.expect(replies == many, "the replies to all the remaining requests",
-                "One report covers every write up to its number.");
+  broker.expect_replies(replies, many, "the replies to all the remaining requests",
+                        "One report covers every write up to its number.");
 }
 
 TEST(Log, AnAcknowledgedTaskSurvivesACrash) {

@@ -8,11 +8,13 @@ namespace raft {
 
 namespace {
 
-void expect_acknowledged(std::size_t got, std::size_t expected, std::string_view advice) {
+void expect_acknowledged(const Bench& bench, std::size_t got, std::size_t expected,
+                         std::string_view advice) {
   const auto text_of = [](std::size_t count) {
     return std::to_string(count) + (count == 1 ? " write" : " writes") + " acknowledged";
   };
-  exercise::expect_text(text_of(got), text_of(expected), advice);
+  exercise::expect_text(text_of(got), text_of(expected), advice,
+                        got > expected ? bench.last_reply().output : sim::OutputId{});
 }
 
 }  // namespace
@@ -20,9 +22,12 @@ void expect_acknowledged(std::size_t got, std::size_t expected, std::string_view
 TEST(Commit, AWriteIsAcknowledgedOnlyOnceAMajorityHasIt) {
   Bench bench;
   bench.lead();
-  expect_acknowledged(bench.change(), 0, "Only the leader has entry 2, so it is not committed.");
-  expect_acknowledged(bench.has(2, 2), 0, "Two of five nodes have entry 2, which is no majority.");
-  expect_acknowledged(bench.has(3, 2), 1, "With the leader, three of five nodes have entry 2.");
+  expect_acknowledged(bench, bench.change(), 0,
+                      "Only the leader has entry 2, so it is not committed.");
+  expect_acknowledged(bench, bench.has(2, 2), 0,
+                      "Two of five nodes have entry 2, which is no majority.");
+  expect_acknowledged(bench, bench.has(3, 2), 1,
+                      "With the leader, three of five nodes have entry 2.");
 }
 
 TEST(Commit, ADuplicateAcknowledgmentCountsOnce) {
@@ -30,7 +35,7 @@ TEST(Commit, ADuplicateAcknowledgmentCountsOnce) {
   bench.lead();
   bench.change();
   for (int reply = 0; reply < 2; ++reply) {
-    expect_acknowledged(bench.has(2, 2), 0, "Only the leader and node 2 have entry 2.");
+    expect_acknowledged(bench, bench.has(2, 2), 0, "Only the leader and node 2 have entry 2.");
   }
 }
 
@@ -39,8 +44,9 @@ TEST(Commit, CommittingAnEntryCommitsTheEarlierEntries) {
   bench.lead();
   bench.change();
   bench.change();
-  expect_acknowledged(bench.has(4, 3), 0, "Two of five nodes have the entries.");
-  expect_acknowledged(bench.has(5, 3), 2, "Committing entry 3 also commits those before it.");
+  expect_acknowledged(bench, bench.has(4, 3), 0, "Two of five nodes have the entries.");
+  expect_acknowledged(bench, bench.has(5, 3), 2,
+                      "Committing entry 3 also commits those before it.");
 }
 
 using CommitRule = Commits;

@@ -19,17 +19,18 @@ TEST_F(Step1, WaitsOneToTwoOfTheConfiguredElectionTimeouts) {
     heartbeat_ms = 20;
     const int longest_ms = 2 * election_ms + heartbeat_ms;  // a design may poll its deadline
     replace_node();
-    summarize(
-        "election_timeout_ms is " + std::to_string(election_ms) + ", and nobody replies", [&] {
-          for (std::uint64_t term = 1; term <= 20; ++term) {
-            const core::Instant before = now();
-            next_election();
-            const auto waited_ms = (now() - before) / std::chrono::milliseconds(1);
-            REQUIRE(waited_ms >= election_ms && waited_ms <= longest_ms,
-                    "The node waited " + std::to_string(waited_ms) + " ms for election number " +
-                        text_of(term) + ". Expected one to two election timeouts.");
-          }
-        });
+    summarize("election_timeout_ms is " + std::to_string(election_ms) + ", and nobody replies",
+              [&] {
+                for (std::uint64_t term = 1; term <= 20; ++term) {
+                  const core::Instant before = now();
+                  next_election();
+                  const auto waited_ms = (now() - before) / std::chrono::milliseconds(1);
+                  REQUIRE_OF_LAST(waited_ms >= election_ms && waited_ms <= longest_ms,
+                                  "The node waited " + std::to_string(waited_ms) +
+                                      " ms for election number " + text_of(term) +
+                                      ". Expected one to two election timeouts.");
+                }
+              });
     if (HasFailure()) return;
   }
 }
@@ -84,7 +85,8 @@ TEST_F(Step1, AFormerLeaderWaitsAFullTimeoutAndNeedsNewVotes) {
     REQUIRE(take<RequestVote>(2).empty(),
             "The node started an election less than election_timeout_ms after it was deposed.");
     const Term term = next_election().term;
-    REQUIRE(term == Term{1'006}, "It has seen term 1005. Expected an election for term 1006.");
+    REQUIRE_OF_LAST(term == Term{1'006},
+                    "It has seen term 1005. Expected an election for term 1006.");
     receive(4, Voted{term, true});
     REQUIRE(!leads(), "The node leads with two votes of five. Those of term 1 no longer count.");
   }
@@ -119,9 +121,10 @@ TEST_F(Step2, StoresAndReplacesMoreThanAThousandEntries) {
   REQUIRE(has_entry(term, 1'100, {1}), "Entry 1100 was deleted, but it conflicts with nothing.");
   append({term, 2, {1}, {entry(term.value, "x")}, 0});
   const RequestVote end = next_election();
-  REQUIRE(end.last_log_index == 3 && end.last_log_term == term,
-          "Entry 3 was replaced, so the log must end there, but RequestVote has last_log_index " +
-              text_of(end.last_log_index) + ".");
+  REQUIRE_OF_LAST(
+      end.last_log_index == 3 && end.last_log_term == term,
+      "Entry 3 was replaced, so the log must end there, but RequestVote has last_log_index " +
+          text_of(end.last_log_index) + ".");
 }
 
 TEST_F(Step3, TheOnlyNodeOfAClusterLeads) {

@@ -48,7 +48,8 @@ TEST_F(CheckpointStep1, StartsAnElectionAfterTheTimeout) {
 
 TEST_F(CheckpointStep1, GrantsOneVotePerTerm) {
   const Voted first = campaign(2);
-  REQUIRE(first.granted, "Node 2 was the first to ask. Expected a granted vote with its term.");
+  REQUIRE_OF_LAST(first.granted,
+                  "Node 2 was the first to ask. Expected a granted vote with its term.");
   const Term term = first.term;
   REQUIRE((ask_vote(3, {term, 0, {0}}) == Voted{term, false}),
           "Node 3 asked after node 2 got the vote of that term. Expected a reply that denies it.");
@@ -272,8 +273,9 @@ TEST_F(Step2, VotesOnlyForAnUpToDateLog) {
 TEST_F(Step2, ACandidateDescribesItsLastEntry) {
   append({{4}, 0, {0}, {entry(1, "a"), entry(3, "b")}, 0});
   const RequestVote request = next_election();
-  REQUIRE(request.last_log_index == 2 && request.last_log_term == Term{3},
-          "The log has terms 1 3. Expected RequestVote with last_log_index 2, last_log_term 3.");
+  REQUIRE_OF_LAST(
+      request.last_log_index == 2 && request.last_log_term == Term{3},
+      "The log has terms 1 3. Expected RequestVote with last_log_index 2, last_log_term 3.");
 }
 
 TEST_F(Step2, ChecksThePreviousEntryInEveryPosition) {
@@ -290,8 +292,9 @@ TEST_F(Step2, ChecksThePreviousEntryInEveryPosition) {
         REQUIRE(rejection_of(request) == Term{4},
                 log + "It lacks that previous entry, so expected a failure with term 4.");
         const RequestVote end = next_election();
-        REQUIRE(end.last_log_term == stored_log().back().term && end.last_log_index == 4,
-                log + "The request failed the consistency check, so it must change no entry.");
+        REQUIRE_OF_LAST(
+            end.last_log_term == stored_log().back().term && end.last_log_index == 4,
+            log + "The request failed the consistency check, so it must change no entry.");
       }
     }
   }
@@ -351,9 +354,10 @@ TEST_F(Step3, DoesNotResendAcknowledgedEntries) {
   write("a");
   const Index last = follow(2, {}, {entry(1, "a")}).size();
   const AppendEntries heartbeat = next_heartbeat(2);
-  REQUIRE(heartbeat.entries.empty() && heartbeat.prev_log_index == last,
-          "Node 2 has acknowledged the whole log. Expected a heartbeat with prev_log_index " +
-              text_of(last) + " and no entries.");
+  REQUIRE_OF_LAST(
+      heartbeat.entries.empty() && heartbeat.prev_log_index == last,
+      "Node 2 has acknowledged the whole log. Expected a heartbeat with prev_log_index " +
+          text_of(last) + " and no entries.");
 }
 
 TEST_F(Step3, SurvivesDuplicateReplies) {

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "core/overloaded.hpp"
+#include "core/places.hpp"
 #include "core/require.hpp"
 
 namespace figure2 {
@@ -70,6 +71,11 @@ Saved recover(const core::Recovered<raft::Protocol>& recovered) {
   return saved;
 }
 
+void report_place(core::OutputKind kind, LabPlace place) {
+  if (!core::Places::are_wanted()) return;
+  core::Places::add(kind, place.line() == 0 ? "" : core::place_of(place));
+}
+
 }  // namespace
 
 Server::Server(const raft::Config& config, std::uint64_t seed)
@@ -93,9 +99,9 @@ std::int64_t Server::random_between(std::int64_t low, std::int64_t high) {
   return prng_.between(low, high);
 }
 
-void Server::send(NodeId to, const Message& message) {
+void Server::send(NodeId to, const Message& message, LabPlace place) {
   raft::Message encoded = std::visit([](const auto& one) { return encode(one); }, message);
-  output_.emplace_back(core::Send<Protocol>{{to}, core::Lane::control, std::move(encoded)});
+  output_.emplace_back(core::Send<Protocol>{{to}, core::Lane::control, std::move(encoded)}, place);
 }
 
 std::vector<Entry> Server::batch(const std::vector<Entry>& log, Index first) const {
@@ -110,7 +116,7 @@ std::vector<Entry> Server::batch(const std::vector<Entry>& log, Index first) con
   return entries;
 }
 
-void Server::apply(const Command& command) {
+void Server::apply(const Command& command, LabPlace place) {
   raft::Answer answer;
   const auto* change = std::get_if<raft::Change>(&command.payload);
   if (change != nullptr) answer = store_.apply(change->operation);
@@ -118,15 +124,16 @@ void Server::apply(const Command& command) {
   if (client == clients_.end()) return;
   const auto* read = std::get_if<raft::ClientQuery>(&client->second.request.command);
   if (read != nullptr) answer = store_.ask(read->query);
-  respond(client->second.request, raft::Executed{answer});
+  respond(client->second.request, raft::Executed{answer}, place);
   clients_.erase(client);
 }
 
-void Server::save_term_and_vote(Term term, std::optional<NodeId> voted_for) {
+void Server::save_term_and_vote(Term term, std::optional<NodeId> voted_for, LabPlace place) {
+  last_save_ = place;
   records_.emplace_back(raft::TermAndVote{{term}, {voted_for.value_or(0)}});
 }
 
-void Server::save_log(Index first, const std::vector<Entry>& entries) {
+void Server::save_log(Index first, const std::vector<Entry>& entries, LabPlace place) {
   core::require(first >= 1, "save_log() starts at index 1 or later: the sentinel is not saved");
   // Unchanged entries are not written again, because a whole log may not fit in one write.
   auto changed = entries.begin();
@@ -138,6 +145,7 @@ void Server::save_log(Index first, const std::vector<Entry>& entries) {
   }
   saved_log_.resize(std::min<Index>(first, saved_log_.size()));
   saved_log_.insert(saved_log_.end(), changed, entries.end());
+  last_save_ = place;
   records_.emplace_back(raft::LogFrom{first, encode_entries({changed, entries.end()})});
 }
 
@@ -225,8 +233,9 @@ void Server::submit(const core::Request<Protocol>& request) {
   }
 }
 
-void Server::respond(const core::Request<Protocol>& request, const raft::Result& result) {
-  output_.emplace_back(core::Reply<Protocol>{request.session, request.request, result});
+void Server::respond(const core::Request<Protocol>& request, const raft::Result& result,
+                     LabPlace place) {
+  output_.emplace_back(core::Reply<Protocol>{request.session, request.request, result}, place);
 }
 
 void Server::expire() {
@@ -240,14 +249,18 @@ void Server::expire() {
 }
 
 void Server::flush(core::Ready<Protocol>& ready) {
+  if (!records_.empty()) report_place(core::OutputKind::write, last_save_);
   journal_.write(std::exchange(records_, {}), ready);
   for (Output& output : std::exchange(output_, {})) journal_.hold(std::move(output));
   while (const auto output = journal_.next()) {
-    std::visit(core::Overloaded{
-                   [&](const core::Send<Protocol>& sent) { ready.messages.push_back(sent); },
-                   [&](const core::Reply<Protocol>& reply) { ready.replies.push_back(reply); },
-               },
-               *output);
+    const auto& [item, place] = *output;
+    if (const auto* sent = std::get_if<core::Send<Protocol>>(&item)) {
+      ready.messages.push_back(*sent);
+      report_place(core::OutputKind::message, place);
+    } else {
+      ready.replies.push_back(std::get<core::Reply<Protocol>>(item));
+      report_place(core::OutputKind::reply, place);
+    }
   }
 }
 

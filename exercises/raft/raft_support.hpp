@@ -6,6 +6,8 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <source_location>
+#include <utility>
 #include <variant>
 #include <vector>
 
@@ -19,6 +21,8 @@ namespace figure2 {
 using NodeId = std::uint32_t;
 using Term = std::uint64_t;
 using Index = std::uint64_t;
+/// The line of a call, which explanations show. Leave this argument out.
+using LabPlace = std::source_location;
 
 /// A client's write or read. Raft stores it in the log and never looks inside.
 struct Command {
@@ -120,14 +124,16 @@ class Server {
   /// Includes both ends. It depends only on the seed, so a simulation can be replayed.
   std::int64_t random_between(std::int64_t low, std::int64_t high);
   /// The message may be lost, delayed, duplicated or reordered.
-  void send(NodeId to, const Message& message);
+  void send(NodeId to, const Message& message, LabPlace place = LabPlace::current());
   /// The entries from index `first` on that fit in one message.
   std::vector<Entry> batch(const std::vector<Entry>& log, Index first) const;
   /// Runs a committed command on the state machine, and replies if its client waits at this node.
-  void apply(const Command& command);
-  void save_term_and_vote(Term term, std::optional<NodeId> voted_for);
+  void apply(const Command& command, LabPlace place = LabPlace::current());
+  void save_term_and_vote(Term term, std::optional<NodeId> voted_for,
+                          LabPlace place = LabPlace::current());
   /// Replaces the saved log from index `first` (1 or more) on with `entries`.
-  void save_log(Index first, const std::vector<Entry>& entries);
+  void save_log(Index first, const std::vector<Entry>& entries,
+                LabPlace place = LabPlace::current());
 
   NodeId id;
   std::vector<NodeId> peers;  // all other nodes
@@ -136,7 +142,7 @@ class Server {
   std::int64_t heartbeat_ms;
 
  private:
-  using Output = std::variant<core::Send<Protocol>, core::Reply<Protocol>>;
+  using Output = std::pair<std::variant<core::Send<Protocol>, core::Reply<Protocol>>, LabPlace>;
 
   struct WaitingClient {
     core::Request<Protocol> request;
@@ -145,7 +151,8 @@ class Server {
 
   void dispatch(NodeId sender, const raft::Message& message);
   void submit(const core::Request<Protocol>& request);
-  void respond(const core::Request<Protocol>& request, const raft::Result& result);
+  void respond(const core::Request<Protocol>& request, const raft::Result& result,
+               LabPlace place = {});
   void expire();
   void flush(core::Ready<Protocol>& ready);
 
@@ -158,7 +165,8 @@ class Server {
   std::map<std::uint64_t, WaitingClient> clients_;  // oldest first
   std::vector<Entry> saved_log_;
   std::vector<raft::Record> records_;  // saved in this step
-  std::vector<Output> output_;         // sent in this step
+  LabPlace last_save_;
+  std::vector<Output> output_;  // sent in this step
   core::Journal<Protocol, Output> journal_;
 };
 

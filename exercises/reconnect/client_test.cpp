@@ -26,6 +26,8 @@ std::string sentence_of(const Step& step) {
   return step.name == "say" ? "say " + in_quotes(step.id) : "reconnect in " + number + " ms";
 }
 
+sim::OutputId last_calls;  // what a client did on the latest event
+
 /// Passes events to one client, and keeps what a server has received on the current connection.
 class Bob : public Narrator {
  public:
@@ -39,6 +41,7 @@ class Bob : public Narrator {
       tell(sentence);
     }
     assume(event);
+    last_calls = {};
     Texts texts;
     for (const Step& made : replayer_(replay_).calls) {
       texts.push_back(sentence_of(made));
@@ -47,10 +50,11 @@ class Bob : public Narrator {
       if (received_.insert_or_assign(made.id, made.text).second) unacknowledged_.push_back(made.id);
     }
     if (texts.size() > 3) {
-      tell_reply("Client", "Server",
-                 texts.front() + ", and " + std::to_string(texts.size() - 1) + " more calls");
+      last_calls =
+          tell_reply("Client", "Server",
+                     texts.front() + ", and " + std::to_string(texts.size() - 1) + " more calls");
     } else if (!texts.empty()) {
-      tell_reply("Client", "Server", listed(texts));
+      last_calls = tell_reply("Client", "Server", listed(texts));
     }
     return texts;
   }
@@ -158,13 +162,18 @@ std::vector<Step> post_offline(Bob& bob, unsigned count) {
 
 std::string client_does(const Texts& calls) { return "the client now does " + listed(calls); }
 
+void expect_calls(const Texts& calls, const Texts& expected, std::string_view advice = "") {
+  const bool is_last_wrong = !calls.empty() && std::ranges::count(expected, calls.back()) == 0;
+  expect_text(client_does(calls), client_does(expected), advice,
+              is_last_wrong ? last_calls : sim::OutputId{});
+}
+
 }  // namespace
 
 TEST(Reconnect, RejoinsAfterTheLastMessage) {
-  expect_text(client_does(calls_after({{"open"}})), client_does({"join after 0"}));
-  expect_text(client_does(calls_after({{"open"}, {"joined"}, {"message", 1}, {"close"}, {"open"}})),
-              client_does({"join after 1"}),
-              "A client rejoins after the last message that it has.");
+  expect_calls(calls_after({{"open"}}), {"join after 0"});
+  expect_calls(calls_after({{"open"}, {"joined"}, {"message", 1}, {"close"}, {"open"}}),
+               {"join after 1"}, "A client rejoins after the last message that it has.");
 }
 
 TEST(Reconnect, ReconnectsOnceAfterAClose) {
@@ -182,8 +191,8 @@ TEST(Reconnect, ResendsOnlyUnacknowledgedMessages) {
                                  {"close"},
                                  {"open"},
                                  {"joined"}};
-  expect_text(client_does(calls_after(events, 2)), client_does({"join after 0", R"(say "b")"}),
-              "On the new connection, the client resends exactly what was not acknowledged.");
+  expect_calls(calls_after(events, 2), {"join after 0", R"(say "b")"},
+               "On the new connection, the client resends exactly what was not acknowledged.");
 }
 
 TEST(Reconnect, RemembersItsPlaceAcrossSeveralConnections) {
@@ -196,11 +205,11 @@ TEST(Reconnect, RemembersItsPlaceAcrossSeveralConnections) {
   bob.connect();
   bob.happen({"close"});
   bob.happen({"close"});
-  expect_text(client_does(bob.happen({"open"})), client_does({"join after 1100"}), advice);
+  expect_calls(bob.happen({"open"}), {"join after 1100"}, advice);
   bob.happen({"joined"});
   bob.happen({"message", many + 1});
   bob.happen({"close"});
-  expect_text(client_does(bob.happen({"open"})), client_does({"join after 1101"}), advice);
+  expect_calls(bob.happen({"open"}), {"join after 1101"}, advice);
 }
 
 TEST(Reconnect, SendsWhatBobTypesAtAnyMoment) {

@@ -18,8 +18,9 @@ void asks(Bench& bench, std::uint32_t candidate, std::uint64_t term, bool is_gra
   const bool granted = replies.size() == 1 && replies.front().granted;
   const std::string got =
       replies.size() == 1 ? text_of(granted) : std::to_string(replies.size()) + " replies";
-  exercise::tell_reply("n1", "n" + id, got);
-  exercise::expect(granted == is_granted, text_of(is_granted), got, advice);
+  if (!replies.empty()) exercise::tell_reply("n1", "n" + id, got, bench.last_reply());
+  exercise::expect(granted == is_granted, text_of(is_granted), got, advice,
+                   bench.last_reply().output);
 }
 
 }  // namespace

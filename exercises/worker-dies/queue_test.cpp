@@ -39,8 +39,7 @@ TEST(WorkerDies, ALeasedTaskDoesNotBlockTheNext) {
 TEST(WorkerDies, NobodyGetsATaskThatIsDone) {
   Broker broker;
   broker.ack(broker.gets("Ann", broker.enqueue("owl.jpg")),
-             "Ann holds this task. Does your ack look it up by the same ID, of the same type, as "
-             "your enqueue stored it? The string \"1\" and the number 1 are different keys.");
+             "Ann holds this task, and her ack has the ID that the enqueue returned.");
   broker.pass(10'000ms);
   broker.gets_nothing("Bob", "An acknowledged task must be removed.");
 }
@@ -54,7 +53,9 @@ TEST(WorkerDies, AWorkerGetsTasksOfItsOwnQueueOnly) {
   broker.gets("Bob", letter, "", {.visibility_ms = 3'000, .queue = "mail"});
   broker.pass(3'000ms);
   broker.gets_nothing("Ann", R"(The task whose lease has expired belongs to "mail".)");
-  broker.ack(broker.gets("Bob", letter, "A task returns to its own queue.", {.queue = "mail"}));
+  broker.ack(broker.gets("Bob", letter,
+                         "The first lease on this task has ended, so it is free again.",
+                         {.queue = "mail"}));
 }
 
 TEST(WorkerDies, EachLeaseLastsAsLongAsItsWorkerAsked) {
@@ -92,7 +93,7 @@ TEST(WorkerDies, AllTheTasksOfADeadWorkerComeBack) {
   broker.gets_only("Bob", {ids.back()}, "Ann holds all the other tasks.");
   broker.pass(86'400'000ms);
   broker.expect(broker.lease("Bob", {.max = 2, .visibility_ms = 500}).size() == 2,
-                "Leased with two tasks", "The command's max also applies to tasks that return.");
+                "leases on two tasks", "The command's max also applies to tasks that return.");
   broker.pass(500ms);
   broker.gets_only("Ann", ids, "Every lease has ended without an ack.");
 }
@@ -140,7 +141,7 @@ TEST(WorkerDies, ALateAckStillFindsItsTask) {
   const auto leased = broker.gets_in_order("Ann", broker.enqueue_photos(2), {.max = 2});
   broker.pass(10'000ms);
   const auto again = broker.lease("Bob");
-  if (!broker.expect(again.size() == 1, "Leased with one task", "Ann's leases have ended.")) return;
+  if (!broker.expect(again.size() == 1, "a lease on one task", "Ann's leases have ended.")) return;
   const Delivery& late = leased[again[0].task == leased[0].task ? 1 : 0];
   const Result reply = broker.reply_to("Ann acks " + name_of(late.task) + ", which is waiting",
                                        Ack{photos, held(late)}, "Done");

@@ -24,6 +24,7 @@
 #include "child/lines.hpp"
 #include "core/any.hpp"
 #include "core/digest.hpp"
+#include "core/places.hpp"
 #include "wire/json.hpp"
 
 namespace child {
@@ -42,6 +43,7 @@ class ChildCore final : public core::AnyCore<typename L::Protocol, typename L::V
             core::Ready<P>& ready) noexcept override {
     CoreInput<P> told{now, {}, {}, {}, input};
     if (show_) told.show = true;
+    if (core::Places::are_wanted()) told.locate = true;
     if (const auto* start = std::get_if<core::Start<P>>(&input)) {
       process_.start(start->incarnation > 1);
       told.config = config_;
@@ -53,6 +55,9 @@ class ChildCore final : public core::AnyCore<typename L::Protocol, typename L::V
     next_timeout_ = answer.next_timeout;
     digest_ = answer.digest ? *answer.digest : core::Digest().add(digest_).add(answered).value();
     if constexpr (requires { L::see(answer, view_); }) L::see(answer, view_);
+    if constexpr (requires { answer.places; }) {
+      if (told.locate) add_places(answer.ready, answer.places.value_or(OutputPlaces{}));
+    }
     add(std::move(answer.ready), ready);
   }
 
@@ -71,6 +76,18 @@ class ChildCore final : public core::AnyCore<typename L::Protocol, typename L::V
     const std::string objection = L::objection(answer->ready);
     if (!objection.empty()) process_.give_up(objection, line, text);
     return std::move(*answer);
+  }
+
+  static void add_places(const core::Ready<P>& ready, const OutputPlaces& places) {
+    const auto add_all = [](core::OutputKind kind, std::size_t count, const auto& known) {
+      const bool is_complete = known && known->size() == count;
+      for (std::size_t i = 0; i < count; ++i)
+        core::Places::add(kind, is_complete ? (*known)[i] : "");
+    };
+    add_all(core::OutputKind::write, ready.writes.size(), places.writes);
+    add_all(core::OutputKind::message, ready.messages.size(), places.messages);
+    add_all(core::OutputKind::reply, ready.replies.size(), places.replies);
+    add_all(core::OutputKind::push, ready.pushes.size(), places.pushes);
   }
 
   static void add(core::Ready<P> wanted, core::Ready<P>& ready) {

@@ -69,7 +69,7 @@ bool overlap(const Set& a, const Set& b) {
 
 /// What the violation is about, such as order 12.
 struct Topic {
-  Fields named;  // in its sentence, or else all that are cited
+  Fields named;  // by its checker or in its sentence, or else all that are cited
   Fields cited;  // also in the requests that it cites
   Words names;   // of `cited`
   Words values;  // of `named`
@@ -84,6 +84,7 @@ Topic topic_of(const Run& run) {
   for (std::size_t i = 1; i < words.size(); ++i) {
     if (requested.contains({words[i - 1], words[i]})) topic.named.emplace(words[i - 1], words[i]);
   }
+  collect(violation.about, topic.named);
   topic.cited = topic.named;
   for (const std::size_t i : violation.operations) {
     collect(run.history.operations[i].request, topic.cited);
@@ -111,6 +112,7 @@ struct Facts {
   std::string shape = {};  // that, and the types of its outputs and the fields that it changed
   bool has_effect = false;
   bool has_loss = false;
+  bool is_suspect = false;
   bool is_on_topic = false;
   bool is_off_topic = false;
   bool undoes_topic = false;     // it removed one of the topic's values from its node's state
@@ -340,6 +342,7 @@ void blame(const Trace& trace, std::vector<Facts>& all) {
     if (i + 1 == all.size() && step.is_handler() && step.at == violation.at) {
       facts.cause.is_blamed = true;
     }
+    if (trace.rejected && trace.rejected->step == i) facts.cause.is_blamed = true;
     if (facts.cause.is_blamed) facts.relevance = of_blamed;
   }
 }
@@ -414,7 +417,7 @@ void weigh_interest(const std::vector<Step>& steps, std::vector<Facts>& all) {
       facts.interest = 1.5;
     }
     if (facts.cause.is_blamed) facts.interest = 2;
-    if (facts.cause.damage != Damage::none) facts.interest = 3;
+    if (facts.is_suspect) facts.interest = 3;
   }
 }
 
@@ -430,72 +433,57 @@ bool is_lost_for_good(const std::vector<Step>& steps, std::size_t index) {
   return false;
 }
 
-/// Marks the step with the most telling damage, and of several the last.
-void find_damage(const Trace& trace, std::vector<Facts>& all) {
-  constexpr std::chrono::seconds recently{1};
+/// Makes sure that the most unusual step about the topic is shown, and of several the last.
+void find_suspect(const Trace& trace, std::vector<Facts>& all) {
+  enum class Oddity : std::uint8_t { none, lost, resumed, repeated, removed };
   const Words topic = topic_of(trace.run).values;
-  const std::optional<core::Instant> deadline = deadline_of(trace);
-  Words changing;                      // kinds of input that change the state at least once
-  std::map<std::string, int> changes;  // how often each message did, by receiver and body
+  std::map<std::string, int> changes;  // how often each message changed its receiver's state
   const auto key_of = [](const Step& step) { return step.node + step.body.dump(); };
-  for (std::size_t i = 0; i < all.size(); ++i) {
-    if (trace.steps[i].changes.empty()) continue;
-    changing.insert(all[i].input);
-    ++changes[key_of(trace.steps[i])];
+  for (const Step& step : trace.steps) {
+    if (!step.changes.empty()) ++changes[key_of(step)];
   }
-  std::pair<Damage, std::size_t> worst{Damage::none, 0};
+  std::pair<Oddity, std::size_t> worst{Oddity::none, 0};
   for (std::size_t i = 0; i < all.size(); ++i) {
     const Step& step = trace.steps[i];
     const Facts& facts = all[i];
-    const auto suspect = [&](Damage damage, bool holds) {
-      worst = holds ? std::max(worst, {damage, i}) : worst;
+    const auto suspect = [&](Oddity oddity, bool holds) {
+      worst = holds ? std::max(worst, {oddity, i}) : worst;
     };
-    const bool is_message = step.kind == Step::Kind::message;
-    const bool sends = std::ranges::any_of(step.actions, is_output);
-    suspect(Damage::overdue, is_message && deadline && step.at <= *deadline &&
-                                 *deadline - step.at < recently &&
-                                 std::ranges::any_of(step.changes, &Change::is_saved));
-    suspect(Damage::removed, facts.undoes_topic && (step.kind == Step::Kind::timer ||
+    suspect(Oddity::removed, facts.undoes_topic && (step.kind == Step::Kind::timer ||
                                                     step.kind == Step::Kind::start));
-    suspect(Damage::resumed, step.has_stale_clock && sends);
+    suspect(Oddity::resumed, step.has_stale_clock && std::ranges::any_of(step.actions, is_output));
     if (facts.is_off_topic || !(overlap(facts.taken, topic) || overlap(facts.sent, topic)))
       continue;
-    const int times = changes[key_of(step)];
-    suspect(Damage::repeated, (is_message || step.retry > 0) && !step.changes.empty() && times > 1);
-    suspect(Damage::ignored, is_message && sends && times == 0 && changing.contains(facts.input));
-    suspect(Damage::lost,
-            worst.first <= Damage::lost && facts.has_loss && is_lost_for_good(trace.steps, i));
+    suspect(Oddity::repeated, (step.kind == Step::Kind::message || step.retry > 0) &&
+                                  !step.changes.empty() && changes[key_of(step)] > 1);
+    suspect(Oddity::lost,
+            worst.first <= Oddity::lost && facts.has_loss && is_lost_for_good(trace.steps, i));
   }
-  if (worst.first == Damage::none) return;
-  all[worst.second].cause.damage = worst.first;
+  if (worst.first == Oddity::none) return;
+  all[worst.second].is_suspect = true;
   all[worst.second].relevance = of_blamed;
 }
 
 }  // namespace
 
-std::optional<core::Instant> deadline_of(const Trace& trace) {
-  const std::vector<workload::Operation>& operations = trace.run.history.operations;
-  const auto is_final = [&](std::size_t i) { return operations[i].is_final; };
-  if (std::ranges::none_of(trace.run.violations.front().operations, is_final)) return std::nullopt;
-  return std::ranges::find_if(operations, &workload::Operation::is_final)->called;
-}
-
 std::vector<Cause> causes_of(const Trace& trace, std::size_t limit) {
   constexpr double after_one_alike = 0.93;
   std::vector<Facts> all = facts_of(trace);
   blame(trace, all);
-  find_damage(trace, all);
+  find_suspect(trace, all);
   if (trace.is_of_programs) {
     suspect_neighbors(trace.steps, all);
     keep_call_chains(trace.steps, all);
   }
   spread(trace.steps, all);
   weigh_interest(trace.steps, all);
+  if (trace.rejected) all[trace.rejected->step].interest = 4;  // above all others
   const auto score = [](const Facts& facts) { return facts.relevance * facts.interest; };
   std::vector<Cause> causes;
   while (causes.size() < limit) {
     const auto best = std::ranges::max_element(all, {}, score);
     if (best == all.end() || score(*best) < min_score) break;
+    best->cause.rank = causes.size();
     causes.push_back(best->cause);
     best->interest = 0;
     for (Facts& other : all) {

@@ -134,13 +134,16 @@ class Wording {
     if (!step.is_handler()) return names_.in(step.text, true);
     if (step.kind == Step::Kind::start) return input_of(cause, details.back()).substr(1);
     std::string label = step.kind == Step::Kind::timer ? "timer " + step.body.text() : "";
-    if (!step.changes.empty())
-      label += (label.empty() ? "now " : "; now ") + change_text(step.changes.back());
+    const auto add = [&](const std::string& fact) { label += (label.empty() ? "" : "; ") + fact; };
+    if (step.has_stale_clock) add("its clock reading is from " + time_text(steps_[*step.pause].at));
+    const bool is_drawn_as_save =
+        !step.changes.empty() && step.changes.back().is_saved && !step.places.is_null();
+    if (!step.changes.empty() && !is_drawn_as_save) add("now " + change_text(step.changes.back()));
     return label;
   }
 
   static std::string change_text(const Change& change) {
-    if (change.after.is_null()) return "no " + change.path;
+    if (change.after.is_null()) return change.path + " is unset";
     if (!change.is_partial) return change.path + "=" + change.after.brief(4);
     std::string text = change.path;
     if (!change.before.items().empty()) text += " lacks " + change.before.brief(4);
@@ -228,12 +231,19 @@ std::size_t rows_in(const std::vector<Sentence>& sentences) {
 
 /// The most important causes that fit into `space` rows.
 std::vector<Cause> choose(const Trace& trace, std::size_t space) {
-  constexpr std::size_t rows_of_backlog = 12;  // its steps are all alike
   std::vector<Cause> chosen;
   for (const Cause& cause : causes_of(trace, 2 * space)) {
-    chosen.push_back(cause);
-    if (cause.damage == Damage::overdue) space = std::min(space, rows_of_backlog);
-    if (rows_in(Wording(trace, chosen).sentences()) > space) chosen.pop_back();
+    std::vector<Cause> more = chosen;
+    const auto add = [&](const Cause& one) {
+      if (std::ranges::count(more, one.step, &Cause::step) == 0) more.push_back(one);
+    };
+    add(cause);
+    for (std::size_t i = cause.step; trace.steps[cause.step].is_crash && i < trace.steps.size();
+         ++i) {
+      if (trace.steps[i].trigger == cause.step)
+        add({.step = i, .rank = cause.rank});  // its restart
+    }
+    if (rows_in(Wording(trace, more).sentences()) <= space) chosen = std::move(more);
   }
   return chosen;
 }
@@ -271,9 +281,12 @@ sim::Account narrate(const Subject& subject, const sim::Plan& plan) {
   sim::Report report = report_of(*trace, sentences);
   report.omitted = trace->steps.size() - chosen.size();
   for (const Cause& cause : chosen) report.omitted -= cause.echoes.size();
-  sim::Account account = report.account(
-      {violation.promise, Names(trace->roles, trace->has_first_names).in(violation.what, true)},
-      violation.at);
+  sim::Account account =
+      report.account({violation.promise,
+                      Names(trace->roles, trace->has_first_names).in(violation.what, true),
+                      {},
+                      {.rejected = rejected_output(*trace)}},
+                     violation.at);
   if (trace->is_of_programs) account.prints = logs_of(*trace, sentences);
   return account;
 }

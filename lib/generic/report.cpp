@@ -1,7 +1,6 @@
 #include "generic/report.hpp"
 
 #include <algorithm>
-#include <array>
 #include <set>
 #include <utility>
 
@@ -39,77 +38,102 @@ std::string label_of(const Json& body) {
   return label.replace(brace, 1, ": ");
 }
 
-/// What the step received, and then what it sent. `known` has the arrows of earlier steps.
-void add_arrows(const Trace& trace, const Step& step, std::set<Json>& known,
-                std::vector<sim::Arrow>& arrows) {
-  const auto add = [&](const std::string& from, const std::string& to, const Json& body,
-                       core::Instant sent, std::optional<core::Instant> arrived) {
-    const bool is_new =
-        known.insert(Json::array({from, to, body, time_of(sent), time_of(arrived)})).second;
-    if (from != to && is_new) arrows.push_back({from, to, label_of(body), sent, arrived});
-  };
+sim::OutputId output_of(ActionId id) {
+  return {(std::uint64_t{id.step} + 1) * NodeCore::max_actions_per_second + id.action};
+}
+
+sim::Origin origin_of(const Trace& trace, ActionId id) {
+  return {output_of(id), trace.steps[id.step].places.at(id.action).text()};
+}
+
+/// What the step received, unless `drawn` has that message.
+void add_input(const Trace& trace, const Step& step, const std::set<ActionId>& drawn,
+               std::vector<sim::Arrow>& arrows) {
+  sim::Arrow arrow{step.from, step.node, label_of(step.body), step.at, step.at};
   if (step.kind == Step::Kind::request) {
-    const auto index = std::ranges::find(trace.run.keys, step.requests.front());
-    const bool is_first = step.retry == 0 && index != trace.run.keys.end();
-    const auto operation = trace.run.history.operations.begin() + (index - trace.run.keys.begin());
-    add(step.from, step.node, step.body, is_first ? operation->called : step.at, step.at);
-  } else if (step.kind == Step::Kind::message && step.trigger) {
-    add(step.from, step.node, step.body, trace.steps[*step.trigger].at, step.at);
-  }
-  for (std::size_t i = 0; i < step.actions.size(); ++i) {
-    if (!is_output(step.actions[i])) continue;
-    add(step.node, step.actions[i].at(1).text(), body_of(step.actions[i]), step.at,
-        step.arrivals.contains(i) ? std::optional(step.arrivals.at(i)) : std::nullopt);
+    const auto key = std::ranges::find(trace.run.keys, step.requests.front());
+    if (step.retry > 0) {
+      arrow.label += " (a retry)";
+    } else if (key != trace.run.keys.end()) {
+      const auto operation = trace.run.history.operations.begin() + (key - trace.run.keys.begin());
+      arrow.sent = operation->called;
+      if (operation->is_final) arrow.label += " (final check)";
+    }
+    arrows.push_back(std::move(arrow));
+  } else if (step.kind == Step::Kind::message && step.trigger && step.from != step.node) {
+    const ActionId sent{*step.trigger, step.trigger_action};
+    if (drawn.contains(sent) && !step.is_duplicate && !step.is_late) return;
+    if (step.is_duplicate)
+      arrow.label += " (a duplicate)";
+    else if (drawn.contains(sent))
+      arrow.label += ", arriving now";
+    arrow.sent = trace.steps[sent.step].at;
+    arrow.origins = {{{}, origin_of(trace, sent).place}};
+    arrows.push_back(std::move(arrow));
   }
 }
 
-std::string label_of(Damage damage, const Step& step) {
-  constexpr std::array labels{"",
-                              "this message is lost, and is never sent again",
-                              "the node answers this message, but changes nothing",
-                              "the node carries on as if it had not been paused",
-                              "the same message changes the state a second time",
-                              "this timer removes an entry from the node's state",
-                              "the time is up, but the nodes are still catching up"};
-  if (damage == Damage::removed && step.kind == Step::Kind::start)
-    return "the restart loses an entry of the node's state";
-  return labels.at(std::to_underlying(damage));
+/// What the step sent, and the first saves of a reader's node, in the order of the calls.
+void add_outputs(const Trace& trace, std::size_t index, std::set<ActionId>& drawn,
+                 std::vector<sim::Arrow>& arrows) {
+  const Step& step = trace.steps[index];
+  int saves_left = step.places.is_null() ? 0 : 2;
+  for (std::size_t i = 0; i < step.actions.size(); ++i) {
+    const Json& action = step.actions[i];
+    const std::string& name = action.at(1).text();
+    sim::Arrow arrow{step.node, step.node, "", step.at, step.at, {origin_of(trace, {index, i})}};
+    if (is_output(action) && name != step.node) {
+      arrow.to = name;
+      arrow.label = label_of(body_of(action));
+      arrow.arrived = step.arrivals.contains(i) ? std::optional(step.arrivals.at(i)) : std::nullopt;
+      drawn.insert({index, i});
+    } else if (changes_disk(action) && saves_left-- > 0) {
+      const bool is_save = action.at(0) == "save";
+      arrow.label =
+          sim::clipped(is_save ? "saves " + name + " = " + action.at(2).brief(4) : "erases " + name,
+                       sim::event_columns);
+      if (step.is_write_lost) arrow.label += " (lost in the crash)";
+    }
+    if (!arrow.label.empty()) arrows.push_back(std::move(arrow));
+  }
+}
+
+/// Whether the violation dates from this step, or from the arrival of something that it sent.
+bool is_noticed_at(const Step& step, core::Instant at) {
+  return step.at == at ||
+         std::ranges::any_of(step.arrivals, [&](const auto& one) { return one.second == at; });
 }
 
 }  // namespace
 
+sim::OutputId rejected_output(const Trace& trace) {
+  return trace.rejected ? output_of(*trace.rejected) : sim::OutputId{};
+}
+
 sim::Report report_of(const Trace& trace, const std::vector<Sentence>& sentences) {
+  using Kind = sim::Moment::Kind;
   const Names names(trace.roles, trace.has_first_names);
+  const core::Instant at = trace.run.violations.front().at;
   sim::Report report;
   report.names = names.all();
-  std::set<Json> known;
-  Damage damage = Damage::none;
+  std::set<ActionId> drawn;
   for (const Sentence& sentence : sentences) {
     const Step& step = trace.steps[sentence.causes.front().step];
-    sim::Moment event{step.at,   sentence.text, static_cast<sim::Moment::Kind>(step.kind),
-                      {},        step.node,     sentence.label,
-                      step.until};
+    const Kind kind = step.is_crash ? Kind::crash : static_cast<Kind>(step.kind);
+    sim::Moment event{step.at, sentence.text, kind, {}, step.node, sentence.label, step.until};
+    event.rank = std::ranges::min(sentence.causes, {}, &Cause::rank).rank;
     for (const Cause& cause : sentence.causes) {
-      add_arrows(trace, trace.steps[cause.step], known, event.arrows);
+      add_input(trace, trace.steps[cause.step], drawn, event.arrows);
+      add_outputs(trace, cause.step, drawn, event.arrows);
       event.is_blamed = event.is_blamed || cause.is_blamed;
-      // Without a known damage, the cause is the last step that the violation cites.
-      if (cause.damage != Damage::none || (cause.is_blamed && damage == Damage::none)) {
-        damage = cause.damage;
+      if (cause.is_blamed && is_noticed_at(trace.steps[cause.step], at))
         report.cause = report.events.size();
-        report.cause_label = label_of(damage, step);
-      }
     }
-    // The page marks the cause's last arrow.
-    if (damage == Damage::lost && report.cause == report.events.size())
-      std::ranges::stable_partition(event.arrows,
-                                    [](auto& one) { return one.arrived.has_value(); });
     report.events.push_back(std::move(event));
   }
-  if (damage == Damage::overdue) {
-    const std::string node = report.events[*report.cause].node;
-    report.miss_deadline(*deadline_of(trace));
-    report.events[*report.cause].node = node;
-  }
+  report.mark({.rejected = rejected_output(trace),
+               .observed = report.cause ? "" : "the run up to here breaks the promise"},
+              at);
   report.subject = "The nodes' last views";
   for (std::size_t i = 1; i <= trace.roles.size() && report.state.size() < max_views; ++i) {
     const auto view = trace.views.find(node_name(i));

@@ -18,6 +18,9 @@ struct Sentence {
 
 inline constexpr std::size_t max_views = 7;
 
+/// Trace::rejected, as the report's arrows know it.
+sim::OutputId rejected_output(const Trace& trace);
+
 sim::Report report_of(const Trace& trace, const std::vector<Sentence>& sentences);
 
 }  // namespace generic

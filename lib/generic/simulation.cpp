@@ -63,8 +63,10 @@ Endpoint endpoint_of(const Context& context, core::NodeId node, const std::strin
     endpoint = services.has(role) ? in_process(services) : context.subject.endpoint();
   }
   if (!context.options.tap) return endpoint;
-  return [&context, endpoint, name = node_name(node.value)](const std::string& input) {
-    std::string output = endpoint(input);
+  const bool locates =
+      context.options.wants_places && !context.subject.programs && !services.has(role);
+  return [&context, endpoint, locates, name = node_name(node.value)](const std::string& input) {
+    std::string output = endpoint(locates ? R"({"locate":true,)" + input.substr(1) : input);
     context.options.tap({context.now(), name, input, output});
     return output;
   };

@@ -42,6 +42,7 @@ struct RunOptions {
   sim::Transcript* transcript = nullptr;
   sim::Hashing hashing = sim::Hashing::without;
   bool wants_views = false;
+  bool wants_places = false;  // the lines of the reader's code, for `tap`
   std::function<void(const Exchange&)> tap = {};
 };
 

@@ -4,6 +4,7 @@
 #include <chrono>
 #include <deque>
 #include <ranges>
+#include <set>
 #include <tuple>
 
 #include "generic/saves.hpp"
@@ -71,6 +72,7 @@ class Listener final : public Recorder {
     step.from = input[step.kind == Step::Kind::request ? "client" : "from"].text();
     step.body = input[step.kind == Step::Kind::timer ? "name" : "body"];
     step.actions = output["actions"].items();
+    step.places = output["places"];
     step.has_failed = output["actions"].is_null();
     step.log = output["log"].text();
     step.remark = output["remark"].text();
@@ -135,6 +137,7 @@ class Listener final : public Recorder {
     nodes_[name].crash = steps_.size();
     nodes_[name].pause.reset();
     steps_.push_back({at, Step::Kind::fault, name, name + " crashed"});
+    steps_.back().is_crash = true;
   }
   void on_fault(core::Instant at, const sim::Line& line) override {
     Recorder::on_fault(at, line);
@@ -183,10 +186,6 @@ class Listener final : public Recorder {
  private:
   /// The sender, or for a reply the request's ID; the receiver; the body.
   using Message = std::tuple<std::string, std::string, Json>;
-  struct Origin {
-    std::size_t step = 0;
-    std::size_t action = 0;
-  };
   struct Call {
     std::uint64_t id = 0;
     std::uint32_t retry = 0;
@@ -204,6 +203,7 @@ class Listener final : public Recorder {
     std::deque<std::size_t> requests;   // steps whose `retry` is not set yet
     std::deque<std::uint32_t> retries;  // of the requests that it has not handled yet
     std::map<std::string, std::size_t> timers;  // the step that set each
+    std::set<RequestKey> answered;  // since they last arrived; the host drops further replies
     std::map<std::string, Json> saved;
     std::vector<std::pair<core::Instant, Json>> views;
     std::optional<std::size_t> crash;
@@ -213,10 +213,10 @@ class Listener final : public Recorder {
 
   /// Equal messages cannot be told apart, so the latest that has not arrived counts as this one.
   /// Also returns whether all of them had arrived.
-  std::pair<std::optional<Origin>, bool> arrive(const Message& message, core::Instant at) {
+  std::pair<std::optional<ActionId>, bool> arrive(const Message& message, core::Instant at) {
     const auto sent = sent_.find(message);
     if (sent == sent_.end()) return {};
-    for (const Origin& origin : std::views::reverse(sent->second)) {
+    for (const ActionId& origin : std::views::reverse(sent->second)) {
       if (steps_[origin.step].arrivals.emplace(origin.action, at).second) return {origin, false};
     }
     return {sent->second.back(), true};
@@ -226,6 +226,7 @@ class Listener final : public Recorder {
     Node& node = nodes_[step.node];
     if (step.kind == Step::Kind::request) {
       step.requests.emplace_back(step.from, input["id"].integer());
+      node.answered.erase(step.requests.back());
       node.requests.push_back(steps_.size());
     } else if (step.kind == Step::Kind::timer) {
       step.trigger = node.timers[step.body.text()];
@@ -239,6 +240,7 @@ class Listener final : public Recorder {
     } else if (const auto [origin, again] = arrive({step.from, step.node, step.body}, step.at);
                origin) {
       step.trigger = origin->step;
+      step.trigger_action = origin->action;
       step.is_duplicate = again;
     }
   }
@@ -276,8 +278,10 @@ class Listener final : public Recorder {
       if (action.at(0) == "send") {
         sent_[{step.node, name, body_of(action)}].push_back({steps_.size(), i});
       } else if (action.at(0) == "reply") {
+        const RequestKey request{name, action.at(2).integer()};
+        if (!node.answered.insert(request).second) continue;
+        step.requests.push_back(request);
         sent_[{action.at(2).dump(), name, body_of(action)}].push_back({steps_.size(), i});
-        step.requests.emplace_back(name, action.at(2).integer());
       } else if (action.at(0) == "timer") {
         node.timers[name] = steps_.size();
       } else if (changes_disk(action)) {
@@ -297,7 +301,7 @@ class Listener final : public Recorder {
 
   Trace& trace_;
   std::vector<Step>& steps_;
-  std::map<Message, std::vector<Origin>> sent_;
+  std::map<Message, std::vector<ActionId>> sent_;
   std::map<std::string, Node> nodes_;
   std::map<std::pair<std::uint32_t, core::RequestId>, Call> calls_;            // by client
   std::map<std::pair<std::uint32_t, std::uint64_t>, std::uint32_t> attempts_;  // by client and ID
@@ -336,6 +340,28 @@ void remove_ids(Step& step) {
   }
 }
 
+/// The reply that the client received, or the last such message before the checker saw it.
+std::optional<ActionId> find_rejected(const Trace& trace) {
+  const workload::Violation& violation = trace.run.violations.front();
+  const auto is_rejected = [&](const Step& step, std::size_t action) {
+    if (const auto& sent = violation.rejected_message) {
+      return step.node == sent->from &&
+             step.actions[action] == Json::array({"send", sent->to, sent->body});
+    }
+    if (!violation.rejected_reply || !step.arrivals.contains(action)) return false;
+    const auto& [client, id] = trace.run.keys.at(*violation.rejected_reply);
+    const workload::Operation& operation = trace.run.history.operations[*violation.rejected_reply];
+    return step.arrivals.at(action) <= operation.returned &&
+           step.actions[action] == Json::array({"reply", client, id, operation.reply});
+  };
+  for (std::size_t step = trace.steps.size(); step-- > 0;) {
+    for (std::size_t action = 0; action < trace.steps[step].actions.size(); ++action) {
+      if (is_rejected(trace.steps[step], action)) return ActionId{step, action};
+    }
+  }
+  return std::nullopt;
+}
+
 }  // namespace
 
 std::optional<Trace> trace_of(const Subject& subject, const sim::Plan& plan) {
@@ -344,6 +370,7 @@ std::optional<Trace> trace_of(const Subject& subject, const sim::Plan& plan) {
   auto run = simulate(subject, plan, listener,
                       {.until = core::Instant::max(),
                        .wants_views = true,
+                       .wants_places = true,
                        .tap = [&](const Exchange& one) { listener.on_exchange(one); }});
   if (!run || run->violations.empty()) return std::nullopt;
   trace.run = std::move(*run);
@@ -356,12 +383,8 @@ std::optional<Trace> trace_of(const Subject& subject, const sim::Plan& plan) {
   });
   mark_late_messages(trace.steps);
   trace.is_of_programs = subject.programs != nullptr;
-  const auto names_somebody = [](const workload::Operation& one) {
-    const std::string text = one.request.dump() + one.reply.dump();
-    return text.contains("Ann") || text.contains("Bob") || text.contains("Pat");
-  };
-  trace.has_first_names = subject.workload.name != "custom" &&
-                          std::ranges::none_of(trace.run.history.operations, names_somebody);
+  trace.has_first_names = subject.workload.name != "custom";
+  trace.rejected = find_rejected(trace);
   if (trace.is_of_programs) std::ranges::for_each(trace.steps, remove_ids);
   return trace;
 }

@@ -35,6 +35,7 @@ struct Step {
   std::string from = {};
   Json body = {};  // of a timer, its name
   std::vector<Json> actions = {};
+  Json places = {};                                    // of its actions, in the reader's code
   std::map<std::size_t, core::Instant> arrivals = {};  // of its messages, by index in `actions`
   /// Of its saved values, and then of its view. For a restart, compared with before the crash.
   std::vector<Change> changes = {};
@@ -43,12 +44,14 @@ struct Step {
 
   /// The step that sent its message or set its timer, or the crash that it restarts from.
   std::optional<std::size_t> trigger = {};
+  std::size_t trigger_action = 0;         // of a message, its index in that step's `actions`
   std::optional<std::size_t> pause = {};  // that it resumes from
   std::uint32_t retry = 0;                // how often the client had sent its request before
   bool has_stale_clock = false;           // it was paused after it had read its clock
   bool is_duplicate = false;
   bool is_late = false;        // its message took far longer than most
   bool is_write_lost = false;  // a crash came before its saves were durable
+  bool is_crash = false;
   bool has_failed = false;
 
   bool is_handler() const { return kind != Kind::fault && kind != Kind::note; }
@@ -63,12 +66,21 @@ inline bool changes_disk(const Json& action) {
 /// Of a message or a reply.
 inline const Json& body_of(const Json& output) { return output.items().back(); }
 
+/// One of a step's actions.
+struct ActionId {
+  std::size_t step = 0;
+  std::size_t action = 0;
+
+  friend auto operator<=>(const ActionId&, const ActionId&) = default;
+};
+
 /// A run up to its first violation.
 struct Trace {
   Run run;
   std::vector<Step> steps;  // a cause comes before its effects
   std::vector<std::string> roles;
   workload::Views views;  // the last of each node, even if it is down, unless it is empty
+  std::optional<ActionId> rejected;  // by the checker
   bool is_of_programs = false;
   bool has_first_names = false;  // for its clients, unless the requests may name people themselves
 };

@@ -131,6 +131,7 @@ class Node : public LabRandom {
   std::map<std::string, Json> saved_;
   Json input_;
   std::string actions_;
+  Json places_;  // of the actions; null unless the run is being explained
   std::int64_t allowance_ = 0;
   std::string error_;
 };

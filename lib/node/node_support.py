@@ -383,6 +383,16 @@ def _described(error: Exception) -> str:
     return f"{type(error).__name__}: {error}{place.removesuffix(': ')}"
 
 
+def _caller() -> str:
+    """The line of your code that is calling this file, for explanations. Empty if there is none."""
+    frame = sys._getframe()
+    while frame.f_globals is globals():
+        if frame.f_code.co_name == "step" or not frame.f_back:
+            return ""
+        frame = frame.f_back
+    return f"{os.path.basename(frame.f_code.co_filename)}:{frame.f_lineno}"
+
+
 def _finished(result: T) -> T:
     """Calling an async function or a generator runs none of its code."""
     if isinstance(result, _UNFINISHED):
@@ -416,6 +426,7 @@ class _Runtime:
         self.roles: dict[str, str] = {}
         self.saved: dict[str, str] = {}  # each as the action that saved it
         self.actions: list[str] = []
+        self.places: list[str] = []  # of the actions, only in a run that is being explained
         self.unawaited = ""
         self.history: list[Operation] = []
         self.violations: dict[str, object] = {}  # by their sentences
@@ -427,10 +438,12 @@ class _Runtime:
         if len(text) > _MAX_VALUE_BYTES:
             raise ValueError(f"this value has {len(text)} bytes; the limit is 256 KiB")
         self.actions.append(text)
+        if "locate" in self.input:
+            self.places.append(_caller())
         return text
 
     def step(self, given: dict[str, Any]) -> str:
-        self.input, self.actions, self.unawaited = given, [], ""
+        self.input, self.actions, self.places, self.unawaited = given, [], [], ""
         warnings.showwarning = self.on_warning  # in a browser, all nodes share the module warnings
         try:
             if given["event"] == "problem":
@@ -438,7 +451,8 @@ class _Runtime:
             _finished(self.handle(given))
             if self.unawaited:
                 raise TypeError(f"{self.unawaited}: {_SYNCHRONOUS}")
-            return f'{{"actions":[{",".join(self.actions)}],"view":{self.view() if given["view"] else "null"}}}'
+            places = f',"places":{_encode(self.places)}' if self.places else ""
+            return f'{{"actions":[{",".join(self.actions)}]{places},"view":{self.view() if given["view"] else "null"}}}'
         except Exception as error:
             return _encode({"error": _described(error)})
 

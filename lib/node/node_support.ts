@@ -43,6 +43,7 @@ let input: Data = {}; // the line that is being handled
 const MAX_VIEW_DEPTH = 60;
 const SYNCHRONOUS = "handlers cannot await or yield. To wait, use setTimer() or send a message, and return";
 let actions: string[] | undefined; // of the handler that is running
+let places: string[] = []; // of the actions, only in a run that is being explained
 let violations = new Map<unknown, object>(); // by their sentences
 let given: { nodes: Record<string, NodeClass>; problem: ProblemClass } | undefined;
 
@@ -235,11 +236,12 @@ export function run(nodes: NodeClass | Record<string, NodeClass>, problem?: Prob
     if (input.event === "timer") call(node, "onTimer", input.name);
     if (input.event === "message") call(node, "onMessage", input.from, input.body);
     if (input.event === "request") call(node, "onRequest", { client: input.client, id: input.id }, input.body);
-    return `{"actions":[${actions}],"view":${input.view ? viewOf(node) : null}}`;
+    const located = input.locate ? `,"places":${JSON.stringify(places)}` : "";
+    return `{"actions":[${actions}]${located},"view":${input.view ? viewOf(node) : null}}`;
   }
 
   createInterface({ input: process.stdin }).on("line", (line) => {
-    [input, actions] = [JSON.parse(line), []];
+    [input, actions, places] = [JSON.parse(line), [], []];
     const { setTimeout, setInterval } = globalThis;
     Object.assign(globalThis, { setTimeout: rejectRealTimer, setInterval: rejectRealTimer });
     let response: string;
@@ -346,12 +348,17 @@ function act(...action: unknown[]): string {
   const text = JSON.stringify(action, plain);
   if (text.length > MAX_VALUE_BYTES) throw new RangeError(`this value has ${text.length} bytes; the limit is 256 KiB`);
   actions.push(text);
+  if (input.locate) places.push(placeOf(new Error()));
   return text;
 }
 
-/** The exception, and the innermost line of your code that led to it. */
+/** The innermost line of your code in the error's stack. */
+function placeOf(error: unknown): string {
+  return (error as Error | undefined)?.stack?.match(/\/((?!node_support)[\w.-]+\.ts:\d+):\d+/)?.[1] ?? "";
+}
+
 function described(error: unknown): string {
-  const place = (error as Error | undefined)?.stack?.match(/\/((?!node_support)[\w.-]+\.ts:\d+):\d+/)?.[1];
+  const place = placeOf(error);
   return place ? `${error}, at ${place}` : String(error);
 }
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cctype>
 
+#include "core/places.hpp"
 #include "core/require.hpp"
 
 namespace lab {
@@ -81,13 +82,12 @@ void Node::act(std::vector<Json> action, LabPlace place) {
                 place);
   }
   actions_ += (actions_.empty() ? "" : ",") + text;
+  if (!places_.is_null()) places_.push(core::place_of(place));
 }
 
 void Node::fail(const std::string& what, LabPlace place) {
   if (!error_.empty()) return;
-  const std::string_view file = place.file_name();
-  error_ = what + ", at " + std::string(file.substr(file.rfind('/') + 1)) + ":" +
-           std::to_string(place.line());
+  error_ = what + ", at " + core::place_of(place);
 }
 
 Verdict Problem::violation(const std::string& promise, const std::string& what,
@@ -149,6 +149,7 @@ std::string Runtime::handle(Json input) {
   node.input_ = std::move(input);
   node.allowance_ = node.input_["allowance"].integer();
   node.actions_.clear();
+  node.places_ = node.input_["locate"].is_null() ? Json() : Json::array();
   const std::string& event = node.input_["event"].text();
   if (event == "start") {
     node.on_start();
@@ -160,7 +161,8 @@ std::string Runtime::handle(Json input) {
   }
   if (!node.error_.empty()) return error_line(node.error_);
   const std::string view = node.input_["view"] == true ? node.view().dump() : "null";
-  return "{\"actions\":[" + node.actions_ + "],\"view\":" + view + "}";
+  const std::string places = node.places_.is_null() ? "" : ",\"places\":" + node.places_.dump();
+  return "{\"actions\":[" + node.actions_ + "]" + places + ",\"view\":" + view + "}";
 }
 
 Json Runtime::ask_problem(const Json& input) const {

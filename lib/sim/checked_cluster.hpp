@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "core/digest.hpp"
+#include "sim/report.hpp"
 #include "sim/scripted_host.hpp"
 #include "sim/scripts.hpp"
 #include "sim/sentences.hpp"
@@ -41,9 +42,9 @@ class CheckedCluster {
   };
 
   /// Tells the reader what the script does.
-  void note(const std::string& sentence) {
+  void note(const std::string& sentence, Moment::Kind kind = Moment::Kind::fault, Id node = 0) {
     if (is_over() && !settings_.continues_after_violation) return;
-    narrator_.note(time_, sentence);
+    narrator_.note({time_, sentence, kind, {}, node == 0 ? "" : id_of(core::NodeId{node})});
     if (transcript_ != nullptr) transcript_->line(time_, "script", "says", sentence);
   }
 
@@ -77,7 +78,8 @@ class CheckedCluster {
     core::Ready<P> ready = hosts_.at(node).step(now, input);
     promises_.on_step({node}, input, ready);
     narrator_.on_input(time_, {node}, input);
-    keep_first_account();
+    const auto noted = promises_.noted();  // the account must include a rejected output
+    if (!noted.empty() && noted.front().evidence.rejected == OutputId{}) keep_first_account();
     promises_.on_ready({node}, ready);
     narrator_.on_output(time_, {node}, ready);
     keep_first_account();
@@ -98,9 +100,9 @@ class CheckedCluster {
     account_ = narrator_.account(finding);
   }
 
-  /// If the script continues, its account must still end at the first violation.
+  /// Even if the script continues, its account must end at the first violation.
   void keep_first_account() {
-    if (!settings_.continues_after_violation || account_ || promises_.noted().empty()) return;
+    if (account_ || promises_.noted().empty()) return;
     account_ = narrator_.account(promises_.noted().front());
   }
 

@@ -54,7 +54,8 @@ Account account_of_plan(const Failure& failure) {
 /// The most detailed account that the system offers.
 Account account_of(const Program& program, const Failure& failure) {
   const RunResult& result = failure.result;
-  if (program.narrate) return program.narrate(failure.plan, {result.checker, result.what});
+  if (program.narrate)
+    return program.narrate(failure.plan, {result.checker, result.what, result.about});
   Account account = account_of_plan(failure);
   if (program.tell && result.about) {
     if (const auto story = program.tell(failure.plan, *result.about)) {
@@ -126,7 +127,8 @@ std::string heading_of(const Plan& original, const Failure& failure, const Accou
   const std::string seed = "Seed " + std::to_string(original.seed);
   if (!account.title.empty()) return seed + ", " + account.title + ":";
   if (failure.plan.lines.size() == original.lines.size()) return seed + ":";
-  if (failure.plan.lines.size() == 1) return seed + ", shrunk to the requests that end every run:";
+  if (failure.plan.lines.size() == 1)
+    return seed + ", which fails even without its faults and its random requests:";
   return seed + ", shrunk from " + std::to_string(original.lines.size() - 1) +
          " requests and faults to " + std::to_string(failure.plan.lines.size() - 1) + ":";
 }

@@ -189,7 +189,33 @@ TEST(Report, DrawsAtMostTwentyArrowsAroundItsCause) {
   for (int event = 0; event < 50; ++event) {
     EXPECT_EQ(json.contains("\"event\":" + std::to_string(event) + ","), event >= 5 && event < 15);
   }
-  EXPECT_TRUE(json.contains(R"("cause_label":"it is gone")")) << json;
+}
+
+TEST(Report, SaysGoesWrongOnlyOfTheRejectedOutput) {
+  const auto sent = [](std::uint64_t output, const char* place) {
+    return Moment{{},
+                  "",
+                  Moment::Kind::message,
+                  {{.from = "n1", .to = "n2", .label = "ack", .origins = {{{output}, place}}}}};
+  };
+  const auto mark_of = [&](const Evidence& evidence) {
+    Report report;
+    report.events = {sent(1, "node.py:10"), sent(2, "node.py:20")};
+    report.mark(evidence, {}, {sent(3, "")});
+    return std::to_string(report.cause.value_or(9)) + " " + report.mark_text(evidence.rejected);
+  };
+  EXPECT_EQ(mark_of({.rejected = {1}}), "0 goes wrong here (sent from node.py:10)");
+  EXPECT_EQ(mark_of({.rejected = {3}}), "2 goes wrong here");
+  EXPECT_EQ(mark_of({.is_overdue = true}), "2 noticed here");
+}
+
+TEST(Report, DrawsTheRestartOfACrashThatItDraws) {
+  Report report;
+  report.events.assign(200, {{}, "routine"});
+  report.events.front() = {{}, "crashed", Moment::Kind::crash, {}, "n1"};
+  report.events.back() = {{}, "restarted", Moment::Kind::start, {}, "n1"};
+  report.cause = 1;
+  EXPECT_TRUE(report.json({}, {}).contains(R"("drawn":true,"kind":"start")"));
 }
 
 TEST_F(ExplainTest, AnInvalidPlanIsAnError) {

@@ -18,7 +18,10 @@ class Judge {
  protected:
   /// `what` is one sentence for a person; `about` as in Finding.
   void broken(std::string law, std::string what, std::optional<std::uint64_t> about = {}) {
-    if (!found_) found_ = Finding{std::move(law), std::move(what), about};
+    broken({std::move(law), std::move(what), about});
+  }
+  void broken(Finding finding) {
+    if (!found_) found_ = std::move(finding);
   }
 
   /// What another part has found.

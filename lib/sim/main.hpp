@@ -36,14 +36,17 @@ std::expected<RunResult, std::string> run_plan_until(const Plan& plan, core::Ins
   return world->result();
 }
 
-/// Shows `observer` the run of a valid plan up to its first violation: for Program::narrate.
+/// Shows `observer` the run of a valid plan up to its first violation, and returns that violation
+/// with its evidence. For Program::narrate.
 template <System S>
-void observe_plan(const Plan& plan, Observer<typename S::Core, typename S::Client>& observer) {
+std::optional<Finding> observe_plan(const Plan& plan,
+                                    Observer<typename S::Core, typename S::Client>& observer) {
   auto world = World<S>::make(plan);
   core::require(world.has_value(), "a plan that ran once runs again");
   world->leave_hash_out();
   world->show_to(&observer);
   world->run_to_violation();
+  return world->finding();
 }
 
 template <TellingSystem S>

@@ -55,10 +55,14 @@ class Promises {
 
   /// `what` is one sentence for a person; without one, nothing is broken.
   void broken(Guarantee guarantee, const std::optional<std::string>& what) {
-    if (!what || !is_judged(guarantee)) return;
-    const std::string name(All[std::to_underlying(guarantee)].name);
-    const bool is_known = std::ranges::count(noted_, name, &Finding::checker) > 0;
-    if (!is_known) noted_.push_back({name, *what});
+    if (what) broken(guarantee, Finding{"", *what});
+  }
+  /// The promise's name replaces the finding's checker.
+  void broken(Guarantee guarantee, Finding finding) {
+    if (!is_judged(guarantee)) return;
+    finding.checker = All[std::to_underlying(guarantee)].name;
+    const bool is_known = std::ranges::count(noted_, finding.checker, &Finding::checker) > 0;
+    if (!is_known) noted_.push_back(std::move(finding));
   }
 
  private:

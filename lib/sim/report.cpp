@@ -16,7 +16,7 @@ namespace {
 using ActorNames = std::map<std::string, std::string>;
 
 constexpr std::size_t max_arrows = 20;
-constexpr std::size_t max_arrows_of_event = 6;
+constexpr std::size_t max_arrows_of_event = 8;
 constexpr std::size_t max_drawn_events = 14;
 constexpr std::size_t max_lanes = 8;
 constexpr std::size_t max_label = 120;
@@ -51,53 +51,51 @@ ActorNames actor_names(const Report& report) {
   return names;
 }
 
-/// The ID of the actor that the sentence begins with, or "".
-std::string subject_of(const std::string& sentence, const ActorNames& names) {
-  const std::string words = capitalized(sentence.substr(sentence.starts_with("the ") ? 4 : 0));
-  std::string found;
-  for (const auto& [id, name] : names) {  // "Bob's phone" comes after "Bob"
-    const std::string start = capitalized(name);
-    if (words.starts_with(start + " ") || words.starts_with(start + "'")) found = id;
-  }
-  return found;
-}
-
-/// The verdict's first clause, without the name of its rule.
-std::string gist_of(std::string verdict) {
-  const std::size_t colon = verdict.find(": ");
-  if (colon < 32 && verdict == capitalized(verdict)) verdict.erase(0, colon + 2);
-  return verdict.substr(0, std::min(verdict.find("; "), verdict.find(". ")));
-}
-
-/// Fills in the defaults that report.hpp describes, except for the cause's label.
-Report completed(Report report, const Finding& finding) {
+/// Fills in the defaults that report.hpp describes.
+Report completed(Report report, OutputId rejected) {
   report.names = actor_names(report);
-  const std::string culprit = subject_of(gist_of(finding.what), report.names);
-  std::optional<std::size_t> last;
-  for (std::size_t i = 0; i < report.events.size(); ++i) {
-    Moment& event = report.events[i];
-    if (event.arrows.size() > max_arrows_of_event) event.arrows.resize(max_arrows_of_event);
+  for (Moment& event : report.events) {
+    while (event.arrows.size() > max_arrows_of_event) {
+      event.arrows.erase(event.arrows.end() - (event.arrows.back().shows(rejected) ? 2 : 1));
+    }
     if (event.label.empty() && event.arrows.empty()) event.label = event.text;
     if (event.text.empty()) event.text = event.arrows.empty() ? event.label : event.arrows[0].label;
-    if (event.node.empty()) {
-      event.node =
-          event.arrows.empty() ? subject_of(event.label, report.names) : event.arrows[0].from;
-    }
-    const auto is_from_culprit = [&](const Arrow& arrow) { return arrow.from == culprit; };
-    const bool is_own = event.node == culprit || std::ranges::any_of(event.arrows, is_from_culprit);
-    if (is_own && number_in(culprit, 'n') > 0) last = i;
+    if (event.node.empty() && !event.arrows.empty()) event.node = event.arrows[0].from;
   }
-  if (!report.cause && !report.events.empty())
-    report.cause = last.value_or(report.events.size() - 1);
+  if (!report.cause && !report.events.empty()) report.cause = report.events.size() - 1;
   return report;
 }
 
-/// The cause, and then as many events as fit. Those near the cause, faults and blamed events win.
+/// Of the rejected output if the arrow shows it, and otherwise of all that it shows, if they agree.
+std::string place_of(const Arrow& arrow, OutputId rejected) {
+  std::set<std::string> places;
+  for (const Origin& origin : arrow.origins) {
+    if (origin.output == rejected || !arrow.shows(rejected)) places.insert(origin.place);
+  }
+  return places.size() == 1 ? *places.begin() : "";
+}
+
+/// The event, and for a crash the restart. Nodes that restart together share an event.
+std::vector<std::size_t> with_restart(const std::vector<Moment>& events, std::size_t index) {
+  std::vector<std::size_t> group{index};
+  if (events[index].kind != Moment::Kind::crash) return group;
+  for (std::size_t i = index + 1; i < events.size(); ++i) {
+    if (events[i].kind != Moment::Kind::start) continue;
+    if (events[i].node.empty() || events[i].node == events[index].node) group.push_back(i);
+    if (events[i].node == events[index].node) break;
+  }
+  return group;
+}
+
+/// The marked event, and then as many as fit. Those near it, faults and blamed events win.
 std::set<std::size_t> choose_drawn(const Report& report, std::vector<std::string>& lanes) {
   const auto rank = [&](std::size_t i) {
+    using enum Moment::Kind;
     const Moment& event = report.events[i];
     const std::size_t distance = std::max(i, *report.cause) - std::min(i, *report.cause);
-    return event.is_blamed || event.kind == Moment::Kind::fault ? (distance + 2) / 3 : distance;
+    if (distance > 0 && event.rank) return *event.rank + 1;
+    const bool is_fault = event.kind == fault || event.kind == crash || event.kind == start;
+    return event.is_blamed || is_fault ? (distance + 2) / 3 : distance;
   };
   std::vector<std::size_t> order;
   order.reserve(report.events.size());
@@ -107,14 +105,21 @@ std::set<std::size_t> choose_drawn(const Report& report, std::vector<std::string
   std::set<std::string> actors;
   std::size_t arrows = 0;
   for (const std::size_t i : order) {
-    const Moment& event = report.events[i];
+    std::set<std::size_t> more_drawn = drawn;
     std::set<std::string> more = actors;
-    if (!event.node.empty()) more.insert(event.node);
-    for (const Arrow& arrow : event.arrows) more.insert({arrow.from, arrow.to});
-    arrows += event.arrows.size();
-    const bool fits = arrows <= max_arrows && more.size() <= max_lanes;
-    if (drawn.size() == max_drawn_events || (!fits && !drawn.empty())) break;
-    drawn.insert(i);
+    for (const std::size_t added : with_restart(report.events, i)) {
+      if (!more_drawn.insert(added).second) continue;
+      const Moment& event = report.events[added];
+      if (!event.node.empty()) more.insert(event.node);
+      for (const Arrow& arrow : event.arrows) {
+        more.insert({arrow.from, arrow.to});
+        if (arrow.from != arrow.to) ++arrows;
+      }
+    }
+    const bool fits =
+        arrows <= max_arrows && more.size() <= max_lanes && more_drawn.size() <= max_drawn_events;
+    if (!fits && !drawn.empty()) break;
+    drawn = std::move(more_drawn);
     actors = std::move(more);
   }
   // Clients come first, but a single node stands among them.
@@ -152,8 +157,8 @@ std::string label_json(const std::string& label) {
 }
 
 std::string event_json(const Moment& event, bool is_drawn) {
-  constexpr std::array kinds{"request", "message", "timer", "start",
-                             "fault",   "note",    "reply", "missing"};
+  constexpr std::array kinds{"request", "message", "timer",   "start", "fault",
+                             "note",    "reply",   "missing", "fault", "note"};
   return object_of({{"at", time_json(event.at)},
                     {"kind", wire::json_quoted(kinds.at(std::to_underlying(event.kind)))},
                     {"node", event.node.empty() ? "null" : wire::json_quoted(event.node)},
@@ -164,11 +169,13 @@ std::string event_json(const Moment& event, bool is_drawn) {
                     {"drawn", is_drawn ? "true" : "false"}});
 }
 
-std::string arrow_json(const Arrow& arrow, std::size_t event) {
+std::string arrow_json(const Arrow& arrow, std::size_t event, OutputId rejected) {
   return object_of({{"event", std::to_string(event)},
                     {"from", wire::json_quoted(arrow.from)},
                     {"to", wire::json_quoted(arrow.to)},
                     {"label", label_json(arrow.label)},
+                    {"place", wire::json_quoted(place_of(arrow, rejected))},
+                    {"rejected", arrow.shows(rejected) ? "true" : "false"},
                     {"sent", time_json(arrow.sent)},
                     {"arrived", time_json(arrow.arrived)}});
 }
@@ -223,25 +230,46 @@ std::string clipped(std::string text, std::size_t columns) {
   return text.substr(0, end) + "...";
 }
 
-void Report::add_missing(core::Instant at, const std::string& text) {
-  const auto later = std::ranges::find_if(events, [&](auto& one) { return one.at > at; });
-  cause = later - events.begin();
-  events.insert(later, {at, text, Moment::Kind::missing});
+void Report::mark(const Evidence& evidence, core::Instant at, const std::vector<Moment>& unlisted) {
+  const auto insert = [&](const Moment& event) {
+    const auto later = std::ranges::find_if(events, [&](auto& one) { return one.at > event.at; });
+    cause = later - events.begin();
+    events.insert(later, event);
+  };
+  const auto is_rejected = [&](const Moment& one) { return shows(one.arrows, evidence.rejected); };
+  if (const auto listed = std::ranges::find_if(events, is_rejected); listed != events.end()) {
+    cause = listed - events.begin();
+  } else if (const auto other = std::ranges::find_if(unlisted, is_rejected);
+             other != unlisted.end()) {
+    insert(*other);
+  } else if (!evidence.observed.empty()) {
+    insert({at, evidence.observed, Moment::Kind::missing});
+  } else if (evidence.is_overdue) {
+    std::string text = "the deadline passed";
+    const auto heal = std::ranges::find(events, Moment::Kind::heal, &Moment::kind);
+    if (heal != events.end()) {
+      const auto waited = std::chrono::round<std::chrono::seconds>(at - heal->at);
+      text += ", " + std::to_string(waited.count()) + " s after the faults ended";
+    }
+    insert({at, text, Moment::Kind::missing});
+  }
 }
 
-void Report::miss_deadline(core::Instant at) {
-  std::string text = "the deadline passed";
-  const auto heal =
-      std::ranges::find_if(events, [](auto& one) { return one.text.contains("faults end"); });
-  if (heal != events.end()) {
-    const auto waited = std::chrono::round<std::chrono::seconds>(at - heal->at);
-    text += ", " + std::to_string(waited.count()) + " s after the faults ended";
+std::string Report::mark_text(OutputId rejected) const {
+  std::string text = "noticed here";
+  for (const Arrow& arrow : events.at(cause.value_or(events.size() - 1)).arrows) {
+    if (!arrow.shows(rejected)) continue;
+    const std::string place = place_of(arrow, rejected);
+    text = "goes wrong here";
+    if (!place.empty())
+      text += (arrow.from == arrow.to ? " (saved from " : " (sent from ") + place + ")";
   }
-  add_missing(at, text);
+  return cause_label.empty() ? text : text + ": " + cause_label;
 }
 
 std::string Report::json(const Finding& finding, core::Instant at) const {
-  const Report report = completed(*this, finding);
+  const OutputId rejected = finding.evidence.rejected;
+  const Report report = completed(*this, rejected);
   std::vector<std::string> lanes;
   const std::set<std::size_t> drawn = choose_drawn(report, lanes);
   std::string all_events;
@@ -249,7 +277,8 @@ std::string Report::json(const Finding& finding, core::Instant at) const {
   for (std::size_t i = 0; i < events.size(); ++i) {
     append_item(all_events, event_json(report.events[i], drawn.contains(i)));
     if (!drawn.contains(i)) continue;
-    for (const Arrow& arrow : report.events[i].arrows) append_item(messages, arrow_json(arrow, i));
+    for (const Arrow& arrow : report.events[i].arrows)
+      append_item(messages, arrow_json(arrow, i, rejected));
   }
   std::string views;
   for (const StateRow& row : state) {
@@ -263,27 +292,27 @@ std::string Report::json(const Finding& finding, core::Instant at) const {
   for (auto& [id, name] : all_names) name = wire::json_quoted(name);
   const std::string summary = capitalized(finding.what) + (finding.what.ends_with('.') ? "" : ".");
   std::map<std::string, std::string> members = extra;
-  members.insert(
-      {{"summary", wire::json_quoted(summary)},
-       {"promise", wire::json_quoted(finding.checker)},
-       {"at", time_json(at)},
-       {"cause", report.cause ? std::to_string(*report.cause) : "-1"},
-       {"cause_label", label_json(cause_label.empty() ? gist_of(finding.what) : cause_label)},
-       {"cause_at", time_json(report.cause ? events[*report.cause].at : at)},
-       {"actors", array_of(lanes)},
-       {"names", object_of(all_names)},
-       {"events", "[" + all_events + "]"},
-       {"messages", "[" + messages + "]"},
-       {"omitted", std::to_string(omitted)},
-       {"subject", wire::json_quoted(subject)},
-       {"columns", array_of(columns)},
-       {"views", "[" + views + "]"},
-       {"operations", "[]"}});
+  members.insert({{"summary", wire::json_quoted(summary)},
+                  {"promise", wire::json_quoted(finding.checker)},
+                  {"at", time_json(at)},
+                  {"cause", report.cause ? std::to_string(*report.cause) : "-1"},
+                  {"cause_label", label_json(cause_label)},
+                  {"cause_at", time_json(report.cause ? events[*report.cause].at : at)},
+                  {"actors", array_of(lanes)},
+                  {"names", object_of(all_names)},
+                  {"events", "[" + all_events + "]"},
+                  {"messages", "[" + messages + "]"},
+                  {"omitted", std::to_string(omitted)},
+                  {"subject", wire::json_quoted(subject)},
+                  {"columns", array_of(columns)},
+                  {"views", "[" + views + "]"},
+                  {"operations", "[]"}});
   return object_of(members);
 }
 
 Account Report::account(const Finding& finding, core::Instant at) const {
-  const Report report = completed(*this, finding);
+  const OutputId rejected = finding.evidence.rejected;
+  const Report report = completed(*this, rejected);
   const std::string indent(10, ' ');
   Account account;
   for (std::size_t i = 0; i < events.size(); ++i) {
@@ -292,9 +321,9 @@ Account Report::account(const Finding& finding, core::Instant at) const {
     account.events.push_back(timed(event.at, rows.front()));
     if (rows.size() > 1) account.events.push_back({event.at, indent + " " + rows.back()});
     if (i != report.cause) continue;
-    std::string mark = indent + "^ goes wrong here";
-    if (!cause_label.empty()) mark += ": " + cause_label;
-    account.events.push_back({event.at, std::move(mark)});
+    for (const std::string& row : rows_of("^ " + mark_text(rejected))) {
+      account.events.push_back({event.at, indent + row});
+    }
   }
   if (omitted > 0) {
     const char* rest = omitted == 1 ? " other event is not shown)" : " other events are not shown)";

@@ -15,27 +15,50 @@
 namespace sim {
 
 /// Its ends are the IDs of actors: "n1" for a node, "c1" for a client, or simply a name.
+/// A write is an arrow from a node to itself.
 struct Arrow {
   std::string from;
   std::string to;
   std::string label;
   core::Instant sent = {};
   std::optional<core::Instant> arrived = sent;
+  std::vector<Origin> origins = {};  // of the outputs that it shows
+
+  bool shows(OutputId output) const {
+    return output != OutputId{} && std::ranges::count(origins, output, &Origin::output) > 0;
+  }
 };
+
+inline bool shows(const std::vector<Arrow>& arrows, OutputId output) {
+  return std::ranges::any_of(arrows, [&](const Arrow& arrow) { return arrow.shows(output); });
+}
 
 /// One event: a sentence in the terminal, and a row of the diagram.
 struct Moment {
   /// generic::Step::Kind has the first six, in the same order.
-  enum class Kind : std::uint8_t { request, message, timer, start, fault, note, reply, missing };
+  enum class Kind : std::uint8_t {
+    request,
+    message,
+    timer,
+    start,
+    fault,
+    note,
+    reply,
+    missing,
+    crash,
+    heal
+  };
 
   core::Instant at;
   std::string text;
   Kind kind = Kind::note;
   std::vector<Arrow> arrows = {};
-  std::string node = {};   // by default the sender, or the actor that `text` begins with
+  std::string node = {};   // by default the sender; without either, it spans all lanes
   std::string label = {};  // by default `text`, unless there are arrows
   std::optional<core::Instant> until = {};
   bool is_blamed = false;
+  /// The lowest are drawn. By default it grows with the distance from the marked event.
+  std::optional<std::size_t> rank = {};
 };
 
 /// The state of one actor. The terminal shows `title`, by default the actor's name.
@@ -49,18 +72,20 @@ struct Report {
   std::map<std::string, std::string> names;  // by ID, where "Node 1" or client_name() is wrong
   std::vector<Moment> events;
   std::size_t omitted = 0;
-  /// The damaging event. By default, the last event of the actor that the verdict begins with.
+  /// The marked event, by default the last. If it shows the finding's rejected output, the mark is
+  /// "goes wrong here", and otherwise "noticed here".
   std::optional<std::size_t> cause;
-  std::string cause_label;  // by default the verdict's first clause
+  std::string cause_label;  // an observed fact about that event, if any
   std::string subject;      // the caption of `columns` and `state`
   std::vector<std::string> columns;
   std::vector<StateRow> state;
   std::map<std::string, std::string> extra;  // further members, as JSON
 
-  /// Adds something that should have happened by `at`, and makes it the cause.
-  void add_missing(core::Instant at, const std::string& text);
-  /// The same, for a deadline that has passed.
-  void miss_deadline(core::Instant at);
+  /// Marks the event that `evidence` names, and adds it if necessary. `unlisted` has an event for
+  /// each recent output, in case the rejected output was too routine to be among `events`.
+  void mark(const Evidence& evidence, core::Instant at, const std::vector<Moment>& unlisted = {});
+  /// "goes wrong here (sent from node.py:12)". There must be an event.
+  std::string mark_text(OutputId rejected) const;
   std::string json(const Finding& finding, core::Instant at) const;
   /// The terminal's rows, and the JSON.
   Account account(const Finding& finding, core::Instant at) const;

@@ -1,9 +1,10 @@
-// A named rule of a protocol, for explanations. A finding about it begins with "NAME: ".
+// A named rule of a protocol, for explanations.
 #pragma once
 
 #include <span>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "sim/program.hpp"
 
@@ -16,10 +17,16 @@ struct RuleText {
   std::string_view section;  // a heading on that page
 };
 
-/// Fills in the account's rule and reading, if `finding` names one of `rules`.
-inline void cite_rule(std::span<const RuleText> rules, const Finding& finding, Account& account) {
+/// Its sentence is "NAME: what". The caller fills in its checker.
+inline Finding finding_under(const RuleText& rule, const std::string& what, Evidence evidence) {
+  evidence.rule = rule.name;
+  return {"", std::string(rule.name) + ": " + what, {}, std::move(evidence)};
+}
+
+/// Fills in the account's rule and reading, if one of `rules` has that name.
+inline void cite_rule(std::span<const RuleText> rules, std::string_view name, Account& account) {
   for (const RuleText& rule : rules) {
-    if (!finding.what.starts_with(std::string(rule.name) + ": ")) continue;
+    if (rule.name != name) continue;
     account.rule = rule.requirement;
     account.reading = std::string(rule.page) + ", \"" + std::string(rule.section) + "\"";
   }

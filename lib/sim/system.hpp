@@ -20,6 +20,7 @@
 #include "core/contract.hpp"
 #include "core/prng.hpp"
 #include "sim/fault.hpp"
+#include "sim/outputs.hpp"
 #include "wire/type.hpp"
 
 namespace sim {
@@ -28,12 +29,27 @@ using ClientId = core::Id<struct ClientTag, std::uint32_t>;  // 1, 2, 3, ... in 
 
 struct Line;  // of a plan (plan.hpp)
 
+/// What a narrator needs to know about a finding, so that it never reads the sentence. Any part may
+/// be empty. It is not serialized, because a narrator repeats the run.
+struct Evidence {
+  std::string rule = {};      // the name of a RuleText
+  OutputId rejected = {};     // the output that breaks the rule
+  std::string key = {};       // the key or room
+  std::uint64_t index = 0;    // the log index or message number
+  std::string observed = {};  // what a check saw between two steps, for a row of its own
+  bool is_overdue = false;    // a liveness deadline passed
+  core::Instant until = core::Instant::max();  // later events played no part
+
+  friend bool operator==(const Evidence&, const Evidence&) = default;
+};
+
 /// A law that was broken: the checker's name ("no-task-lost") and one sentence for a person. Where
 /// it is about one of the things that can be told of alone (Teller), the number of that.
 struct Finding {
   std::string checker;
   std::string what;
   std::optional<std::uint64_t> about = {};
+  Evidence evidence = {};
 
   friend bool operator==(const Finding&, const Finding&) = default;
 };

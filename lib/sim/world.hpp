@@ -65,6 +65,9 @@ class World {
     }
   }
 
+  /// What was found first, whether it has ended the run or not.
+  std::optional<Finding> finding() const;
+
   /// Stops at the first violation, even one that a run survives, or once `until` has passed.
   void run_to_violation(core::Instant until = core::Instant::max()) {
     while (step() && now_ <= until && checker_.noted().empty()) {
@@ -129,8 +132,6 @@ class World {
   }
   void found(Finding finding);
   void tell_noted();
-  /// What was found first, whether it has ended the run or not.
-  std::optional<Finding> finding() const;
   void contract(core::NodeId id, const std::string& what);
   /// After the heal nothing counts: what the rest does then belongs to every run.
   void count(Fault fault, std::uint64_t times = 1) {

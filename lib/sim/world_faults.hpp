@@ -365,7 +365,9 @@ void World<S>::on(const Deadline&) {
     return;
   }
   found({"liveness",
-         to_text(S::liveness_bound(options_)) + " after the faults have stopped: " + *unserved});
+         to_text(S::liveness_bound(options_)) + " after the faults have stopped: " + *unserved,
+         {},
+         {.is_overdue = true}});
 }
 
 template <System S>

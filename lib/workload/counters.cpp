@@ -100,10 +100,11 @@ Violations check_counter(const Settings&, const History& history) {
         return one.promise == promise && one.at <= *read.returned;
       };
       if (std::ranges::any_of(found, is_earlier)) return false;  // the search for a suspect is slow
-      found.push_back({promise,
-                       read.name() + " returned " + std::to_string(value) + ", but " + why,
-                       *read.returned,
-                       {i}});
+      found.push_back(
+          rejecting({promise,
+                     read.name() + " returned " + std::to_string(value) + ", but " + why,
+                     *read.returned,
+                     {i}}));
       if (const auto add = suspect_of(history, read, expected))
         found.back().operations.push_back(*add);
       return true;

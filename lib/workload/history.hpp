@@ -89,7 +89,17 @@ struct Violation {
   std::vector<std::pair<std::string, std::int64_t>> callers = {};
   /// The checker finds it only in a complete run, so the run must not be cut at `at`.
   bool needs_whole_run = false;
+  /// The operation whose reply breaks the promise, if the checker knows that it is that reply.
+  std::optional<std::size_t> rejected_reply = {};
+  std::optional<Sent> rejected_message = {};  // the same for a message between nodes
+  Json about = {};  // such as {"key": 41}, if messages spell it differently than `what` does
 };
+
+/// Rejects the reply of that operation, if it has one. By default, of the last that is cited.
+inline Violation rejecting(Violation violation, std::optional<std::size_t> operation = {}) {
+  violation.rejected_reply = operation ? *operation : violation.operations.back();
+  return violation;
+}
 
 using Violations = std::vector<Violation>;
 

@@ -119,6 +119,8 @@ std::optional<Violation> violation_of(const History& history, const KeyHistory<M
     before += (before.empty() ? ", given " : ", ") + operation.request.brief() + " -> " +
               operation.reply.brief();
   }
+  violation.rejected_reply = violation.operations.back();
+  violation.about = Json::object({{"key", history.operations[key.indexes.front()].request["key"]}});
   blame_rejected(history, violation);
   return violation;
 }
@@ -139,11 +141,11 @@ Violations check_keys(const History& history) {
     if (type != "read" && type != "write" && type != "cas") continue;
     if (is_about_the_data(operation) &&
         !is_result(key_errors(), operation.request, operation.reply)) {
-      found.push_back({std::string(well_formed.name),
-                       operation.name() + " got " + operation.reply.brief() +
-                           ", which is no possible result of a " + type,
-                       *operation.returned,
-                       {i}});
+      found.push_back(rejecting({std::string(well_formed.name),
+                                 operation.name() + " got " + operation.reply.brief() +
+                                     ", which is no possible result of a " + type,
+                                 *operation.returned,
+                                 {i}}));
     } else if (const auto action = action_of(operation)) {
       keys[operation.request["key"]].add(i, operation, *action);
       const auto* plain = std::get_if<Register::Action>(&*action);

@@ -84,6 +84,8 @@ class ReplicaChecker {
     core::Instant at;
     for (const Index i : others) at = std::max(at, operations_[i].returned.value_or(at));
     found_.push_back({std::string(promise), name(read) + " " + what, at, std::move(others)});
+    // Of two reads that differ, either may be right.
+    if (promise != "convergence") found_.back().rejected_reply = read;
   }
 
   void apply(Index change, Knowledge& known) const {

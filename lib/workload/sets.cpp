@@ -38,6 +38,8 @@ class SetChecker {
     core::Instant at;
     for (const std::size_t i : others) at = std::max(at, operations_[i].returned.value_or(at));
     found_.push_back({std::string(promise), operation.name() + " " + what, at, std::move(others)});
+    // Of two reads that differ, either may be right.
+    if (promise != "agreement") found_.back().rejected_reply = read;
   }
 
   std::set<Json> values_of(std::size_t read) {

@@ -29,10 +29,11 @@ void remove_malformed(const Workload& workload, History& history, Violations& fo
     Operation& operation = history.operations[i];
     const std::string defect = operation.returned ? defect_of(workload, operation) : "";
     if (defect.empty()) continue;
-    found.push_back({std::string(well_formed.name),
-                     operation.name() + " got " + operation.reply.brief() + ", which " + defect,
-                     *operation.returned,
-                     {i}});
+    found.push_back(
+        rejecting({std::string(well_formed.name),
+                   operation.name() + " got " + operation.reply.brief() + ", which " + defect,
+                   *operation.returned,
+                   {i}}));
     operation.reply = {};
     operation.returned.reset();
     operation.is_excused = true;
@@ -47,11 +48,11 @@ void check_available(const Workload& workload, const Settings& settings, const H
     const std::string got = operation.returned
                                 ? operation.reply.brief()
                                 : "no reply within " + settings.text("timeout_ms") + " ms";
-    found.push_back(
+    found.push_back(rejecting(
         {std::string(available.name),
          operation.name() + " got " + got + ", although the node was running",
          operation.returned.value_or(operation.called + settings.milliseconds("timeout_ms")),
-         {i}});
+         {i}}));
   }
 }
 

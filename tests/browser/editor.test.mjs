@@ -225,6 +225,10 @@ for (const [name, options] of Object.entries({ light: {}, dark: { scheme: 'dark'
     const editor = page.locator(host);
     assert.match(await check(starter), /^Not passed yet\. owl\.jpg was delivered again[\s\S]*There is another failure/);
     assert.match(await editor.locator('.pg-cause').innerText(), /Ann gets owl\.jpg[\s\S]*Goes wrong here/);
+    const highlighted = () => editor.locator('.ex-origin').innerText();
+    assert.match(await highlighted(), /onLease\(/);
+    await editor.getByRole('button', { name: /^stored as .*, sent from queue\.ts:\d+$/ }).first().press('Enter');
+    assert.match(await highlighted(), /onEnqueue\(/);
     assert.deepEqual(await inaccessible(page), []);
     await editor.screenshot({ path: `${SHOTS}/explanation-${name}.png` });
     await editor.getByRole('button', { name: 'Show the whole run' }).press('Enter');
@@ -292,7 +296,7 @@ for (const [zoom, columns] of [[1, 90], [1.25, 65], [1.5, 45]]) {
     const page = await inChromium(context, { size: [width, height] });
     const { host, check, starter } = await openEditor(site, tabOf(page), 'hand-out', 'typescript');
     await check(starter);
-    const line = await page.locator(`${host} .cm-activeLine:visible`).boundingBox();
+    const line = await page.locator(`${host} .ex-origin`).boundingBox();
     const verdict = await page.locator(`${host} .ex-failure > strong`).boundingBox();
     assert.ok(line.width >= columns * 7.8, `${line.width} px`);
     for (const box of [line, verdict]) assert.ok(box.y >= 0 && box.y + box.height <= height);

@@ -31,7 +31,7 @@ function look(editor) {
     return { text: one.textContent, box: one.getBoundingClientRect() };
   });
   const overlap = (a, b) => a.left < b.right && b.left < a.right && a.top + 1 < b.bottom && b.top + 1 < a.bottom;
-  const parts = { verdict: '.ex-failure > strong', code: '.cm-activeLine', mark: 'text.pg-culprit' };
+  const parts = { verdict: '.ex-failure > strong', code: '.ex-origin, .cm-activeLine', mark: 'text.pg-culprit' };
   return {
     unseen: Object.keys(parts).filter((name) => !all(parts[name]).some(isShown)),
     arrows: all('line.pg-message').filter((one) => one.closest('.pg-steps') || isShown(one)).length,

@@ -24,7 +24,7 @@ test('a native failure opens in the viewer, with its violation and its hash', as
   assert.deepEqual([...page.seen.errors, ...(await inaccessible(page))], []);
 });
 
-test('with --explain, the page begins with the explanation, at the damaging event', async (context) => {
+test('with --explain, the page begins with the explanation, at the marked event', async (context) => {
   const { stdout } = lab(...FIGURE_8, '--explain', '--open');
   const browser = await openAt('file://', () => {});
   context.after(() => browser.close());

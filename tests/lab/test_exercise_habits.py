@@ -36,8 +36,8 @@ class Habits(AnswerTest):
                 self.answer("hand-out", language, (anchor, line + anchor), *includes, solved=False)
                 report = self.check("hand-out", 1)
                 self.assertRegex(report, r"Bob asks for a task.*\n.* your code printed: asked by Bob\n"
-                                         r".*-> Leased with task 1 .*\n.*\n"
-                                         r".*expected: Leased with task 2\n.*but got:  Leased with task 1 ")
+                                         r".*-> a lease on task 1 .*\n.*\^ goes wrong here.*\n.*\n"
+                                         r".*expected: a lease on task 2\n.*but got:  a lease on task 1 ")
                 self.assertRegex(report, r"(?s)\nSeed \d.*\ds  [\w ]+ printed: asked by worker-\d\n.*\nbroken: ")
                 self.assertNotIn("Which is", report)
 

@@ -40,14 +40,14 @@ class Explanations(unittest.TestCase):
         text = self.explain(f"{ROOT}/tests/workloads/protocols/holds.py {store}", [*ORDERS, *faults])
         self.assertIn("broken: check: order 7 is not held at Item store (n2)\n", text)
         self.assertIn("Item store (n2) got hold{order=7} from Shop", text)
+        self.assertIn("^ noticed here\n", text)
         self.assertLessEqual(len(set(re.findall(r"\{order=(\d+)", text))), 3, text)
         self.assertLessEqual(text.count("heartbeat"), 2, text)
         return text
 
     def test_a_timer_that_sends_nothing(self) -> None:
         self.assertRegex(self.explain_store("Impatient"),
-                         r'Item store \(n2\): timer "release" fired; now held lacks \[7\]\n'
-                         r' +\^ goes wrong here: this timer')
+                         r'Item store \(n2\): timer "release" fired; now held lacks \[7\]\n(?! +\^)')
 
     def test_what_a_restart_forgot(self) -> None:
         text = self.explain_store("Forgetful", (750, "crash{node=2 power=false at_sync=false down=20ms}"))
@@ -74,10 +74,12 @@ class Explanations(unittest.TestCase):
             r".*Storage \(n4\) got write\{photo=1",
         )
         [pause] = [event for event in report["events"] if event["kind"] == "fault"]
-        self.assertEqual((pause["at"], pause["until"]), (report["cause_at"] - 1_000_000, report["cause_at"]))
+        self.assertEqual(pause["until"] - pause["at"], 1_000_000)
         self.assertEqual(report["summary"], "Photo 2 was added, but is not in the album.")
         names = [report["names"][f"n{n}"] for n in range(1, 5)]
         self.assertEqual(names, ["Lock server", "Editor 1", "Editor 2", "Storage"])
         [write] = [one for one in report["messages"] if one["from"] == "n2" and one["label"].startswith("write: ")]
-        self.assertEqual((write["to"], write["sent"], write["event"]), ("n4", pause["until"], report["cause"]))
+        self.assertEqual((write["to"], write["sent"], write["rejected"]), ("n4", pause["until"], False))
+        file, line = write["place"].split(":")
+        self.assertRegex((self.folder / file).read_text().splitlines()[int(line) - 1], r"self\.send\(")
         self.assertGreater(write["arrived"], write["sent"])

@@ -51,6 +51,7 @@ class Tests:
     failed: list[str] = field(default_factory=list)  # in the order in which they ran
     crashed: str = ""  # why the program ended early
     first: str = ""  # the first failure: its story, with the answer's prints, and its message
+    first_name: str = ""  # of that test, as SUITE.TEST
     errors: str = ""  # all of stderr
     unfinished: str = ""  # the test that was running when the program ended
     story: str = ""  # of that test
@@ -216,6 +217,7 @@ def run_tests(command: list[str]) -> Tests:
     failed = list(dict.fromkeys(re.findall(r"\[  FAILED  \] \w+\.(\w+) \(", done.stdout)))
     passed = len(re.findall(r"\[       OK \]", done.stdout))
     tests = Tests(passed, failed, first=first_failure(done.stdout), errors=done.stderr)
+    tests.first_name = "".join(re.findall(r"\[  FAILED  \] (\w+\.\w+) \(", done.stdout)[:1])
     tests.before_checkpoint = "[  FAILED  ] CheckpointStep" in done.stdout
     if done.returncode != (1 if failed else 0):
         tests.crashed = cause_of_exit(done.returncode, done.stderr)
@@ -223,6 +225,13 @@ def run_tests(command: list[str]) -> Tests:
         tests.unfinished, tests.story = (last[1], "\n".join(end_of(story_in(last[2])))) if last else ("", "")
     elif not passed and not failed:
         tests.crashed = "no test ran"
+    return tests
+
+
+def with_place(tests: Tests, command: list[str]) -> Tests:
+    """Repeats the first failed test, to learn which line sent the output that it rejects."""
+    if tests.first_name:
+        tests.first = run_tests([*command, "--locate", f"--gtest_filter={tests.first_name}"]).first or tests.first
     return tests
 
 

@@ -221,7 +221,7 @@ def unreadable(answer: Answer) -> str:
 
 
 def try_tests(command: list[str], answer: Answer, title: str, results: Results) -> build.Tests:
-    tests = build.run_tests(command)
+    tests = build.with_place(build.run_tests(command), command)
     stack = ""
     if tests.crashed or "C++ exception" in tests.first:
         stack = crashes.native_stack([*command, "--gtest_catch_exceptions=0"]) if answer.is_compiled else tests.errors

@@ -31,6 +31,7 @@ class Variant:
     step: int = 0  # 0: the last
     edits: tuple[tuple[str, str], ...] = ()  # to its stage, or else to the solution
     stage: str = ""
+    marks: str = ""  # a regular expression for the marked step of its explanation
 
 
 @dataclass(frozen=True)
@@ -263,7 +264,7 @@ def exercise_of(table: Table, folder: Path, language: str, step: int) -> Exercis
 def variants_of(python: tuple[tuple[str, str], ...] = (), **keys: Any) -> list[Variant]:
     """The key `python` has the edits that make the same mistake in Python."""
     variant = Variant(**keys)
-    return [variant, replace(variant, language="python", edits=python)] if python else [variant]
+    return [replace(variant, marks=""), replace(variant, language="python", edits=python)] if python else [variant]
 
 
 def plans_in(folder: Path, step: int) -> dict[int, str]:

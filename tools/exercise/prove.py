@@ -168,6 +168,20 @@ def length_problems(explanation: str) -> Iterator[str]:
         yield f"should be explained in 1 to {SCREEN_LINES} lines, but gets {lines}"
 
 
+def marked_step(explanation: str, answer: Answer) -> str:
+    """The marked event and its mark on one line, in which the answer's code takes the place of FILE:LINE."""
+    def code_at(place: re.Match[str]) -> str:
+        return (answer.folder / place[1]).read_text("utf-8").splitlines()[int(place[2]) - 1]
+
+    step = re.search(r"(?m)^(?: *[\d.]+s  .*\n(?: {11}.*\n)? +)?\^ .*", explanation)
+    return " ".join(re.sub(r"(?<=from )([\w.-]+):(\d+)", code_at, step[0]).split()) if step else ""
+
+
+def mark_problems(expected: str, explanation: str, answer: Answer) -> Iterator[str]:
+    if expected and not re.search(expected, step := marked_step(explanation, answer)):
+        yield f"should have its mark at /{expected}/, but has: {step or 'none'}"
+
+
 def promise_problems(seeds: int, answer: Answer) -> Iterator[str]:
     keeps = answer.exercise.solution.keeps
     verdict = build.simulate(answer.simulator(), len(keeps), 0, min(seeds, answer.exercise.seeds) - 1, "--first")
@@ -200,6 +214,9 @@ def correct_problems(seeds: int, answer: Answer) -> Iterator[str]:
 def wrong_problems(wrong: Variant, answer: Answer) -> Iterator[str]:
     """Searches the seeds that a check runs, and stops at the first that breaks the declared promise."""
     yield from test_problems(wrong.passes_unit_tests, answer)
+    if wrong.marks and not wrong.breaks:
+        tests = build.with_place(build.run_tests(answer.tests()), answer.tests())
+        yield from mark_problems(wrong.marks, tests.first, answer)
     if not wrong.breaks:
         return
     promises = len(answer.exercise.solution.keeps)
@@ -215,7 +232,9 @@ def wrong_problems(wrong: Variant, answer: Answer) -> Iterator[str]:
         while seeds and (verdict := build.simulate(simulator, promises, seeds[0], seeds[-1], "--first")).first:
             seed = min(int(run["seed"]) for run in verdict.first.values())
             if wrong.breaks in verdict.broken():
-                yield from length_problems(build.explain(build.replay_command(simulator, promises, seed)))
+                explanation = build.explain(build.replay_command(simulator, promises, seed))
+                yield from length_problems(explanation)
+                yield from mark_problems(wrong.marks, explanation, answer)
                 return
             others.update(verdict.broken())
             seeds = range(seed + 1, seeds.stop)

@@ -18,7 +18,6 @@ constexpr std::size_t columns = 100;
 
 /// Maelstrom's transaction levels do not demand this promise, so by default it is only a note.
 constexpr std::string_view convergence = "convergence";
-constexpr Promise mostly_available{"availability", "The given share of the requests is served."};
 
 void check_demands(const Options& options, const Figures& figures, Run& run) {
   const auto report = [&](const Promise& promise, std::string what) {

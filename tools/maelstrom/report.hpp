@@ -9,6 +9,9 @@
 
 namespace maelstrom {
 
+inline constexpr workload::Promise mostly_available{"availability",
+                                                    "The given share of the requests is served."};
+
 /// What a run with these options is held to.
 std::vector<workload::Promise> promises_for(const Options& options);
 

@@ -71,7 +71,7 @@ function untilFailure(stdout: string): string {
   return end < 0 ? stdout : stdout.slice(stdout.lastIndexOf("[ RUN ", end), end);
 }
 
-function failureOfTests(output: Output): Failure | undefined {
+function failureOfTests(output: Output, located = output): Failure | undefined {
   const names = (pattern: RegExp) => [...output.stdout.matchAll(pattern)].map(([, name]) => sentenceOf(name));
   const started = names(/\[ RUN +\] \w+\.(\w+)/g);
   const failed = names(/\[ +FAILED +\] \w+\.(\w+) \(/g);
@@ -81,17 +81,27 @@ function failureOfTests(output: Output): Failure | undefined {
     return { title: "Your code stopped with an error", details };
   }
   if (output.status === 0) return undefined;
-  const explanation = explanationIn(output.stdout);
+  const explanation = explanationIn(located.stdout);
   const line = output.stdout.match(/(\w+\.cpp:\d+): Failure\n/)?.[1];
   const where = line?.includes("_test.") ? `The test's check is at ${line}.\n` : "";
   const others = failed.slice(1, LISTED_TESTS).map((name) => `\n  ${name}`);
   if (failed.length > LISTED_TESTS) others.push(`\n  and ${failed.length - LISTED_TESTS} more`);
   if (others.length > 0) others.unshift("Also failed:");
-  const text = storyOf(untilFailure(output.stdout)) + where + others.join("");
+  const text = storyOf(untilFailure(located.stdout)) + where + others.join("");
   const title = `${failed.length} of ${started.length} tests failed. First: ${failed[0]}`;
   if (!explanation) return { title, details: text };
   const what = `${explanation.summary}\n${explanation.advice}`;
   return { title, details: "", what, explanation: { ...explanation, text } };
+}
+
+const testArgs = (filter: string): string[] => ["test", "--events", `--gtest_filter=${filter}`, "--gtest_color=no"];
+
+/** Repeats the first failed test, to learn which lines made its outputs. */
+async function withPlaces(tests: Output, core: Core, host: Runner): Promise<Output> {
+  const first = tests.stdout.match(/\[ +FAILED +\] (\w+\.\w+) \(/)?.[1];
+  if (!first || errorOf(tests)) return tests;
+  const again = await host.execute({ core, args: [...testArgs(first), "--locate"] });
+  return explanationIn(again.stdout) ? again : tests;
 }
 
 function checkpointIn(tests: Output, { checkpoint }: Step): Failure[] {
@@ -190,12 +200,9 @@ export async function check(task: Task, core: Core, host: Host): Promise<boolean
   let passedTests = "";
   if (step.test_filter) {
     host.progress("Running the tests…");
-    const tests = await host.execute({
-      core,
-      args: ["test", "--events", `--gtest_filter=${step.test_filter}`, "--gtest_color=no"],
-    });
+    const tests = await host.execute({ core, args: testArgs(step.test_filter) });
     host.printed((errorOf(tests) ? "" : printsOf(untilFailure(tests.stdout))) + tests.printed);
-    failures.push(...[failureOfTests(tests) ?? []].flat());
+    failures.push(...[failureOfTests(tests, await withPlaces(tests, core, host)) ?? []].flat());
     if (failures.length > 0) {
       const isEnough = step.step > 0 || errorOf(tests); // a step's tests already explain the mistake
       // Otherwise the picture waits, because that of a failed run would replace it under the reader's eyes.

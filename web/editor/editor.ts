@@ -253,6 +253,7 @@ export class Editor {
     this.#running?.abort();
     this.#setRunning(undefined);
     this.#report.clear();
+    this.#workspace.pin();
     this.#playground.replaceChildren();
   }
 
@@ -340,7 +341,9 @@ export class Editor {
     this.#playground.replaceChildren();
     if (recording) this.#newPlayground().showFailure(recording, command);
     const actions = element("p", { className: "ex-actions" }, ...this.#actionsFor(shown));
-    const pictures = explanation ? [drawExplanation(explanation, recording)] : [];
+    this.#workspace.highlight();
+    const showLine = (line: string) => this.#workspace.highlight(line);
+    const pictures = explanation ? [drawExplanation(explanation, recording, showLine)] : [];
     if (recording && explanation) actions.prepend(this.#wholeRunButton(pictures[0]));
     const others = failures.filter((one) => one !== chosen);
     const news = others.filter(({ isGood }) => isGood);

@@ -15,6 +15,7 @@ export interface Step {
   drawn: boolean;
 }
 
+/** A write is an arrow from a node to itself. */
 export interface Arrow {
   /** An index into `events`. */
   event: number;
@@ -23,6 +24,10 @@ export interface Arrow {
   label: string;
   sent: number;
   arrived: number | null;
+  /** The line of the reader's code that made it, such as "node.py:12", or "". */
+  place: string;
+  /** A rule or a test rejects this very output. */
+  rejected: boolean;
 }
 
 /** See lib/sim/report.hpp. */
@@ -31,7 +36,7 @@ export interface Explanation {
   promise: string;
   /** When the violation was found. */
   at: number;
-  /** The damaging event, as an index into `events`. */
+  /** The marked event, as an index into `events`. */
   cause: number;
   cause_label: string;
   cause_at: number;
@@ -51,6 +56,8 @@ export interface Explanation {
   rule?: string;
   read?: string;
 }
+
+export const markOf = (isRejected?: boolean): string => (isRejected ? "✕ Goes wrong here" : "▲ Noticed here");
 
 /** From the output of `replay --explain --events`, or for the first failure of `test --events`. */
 export function explanationIn(stdout: string): Explanation | undefined {

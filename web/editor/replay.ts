@@ -17,10 +17,22 @@ function lessonOf({ name, system }: Exercise, run: Run, finding: string) {
     .find((lesson) => lesson?.fits && operations.every(lesson.fits));
 }
 
+/** An incident's page has named its clients. A client that acts for other members too keeps its number. */
+function peopleOf({ name, is_investigation }: Exercise, run: Run): Record<string, string> {
+  const scenario = Object.values(SCENARIOS).find(({ stage }) => is_investigation && stage === name);
+  if (!scenario) return {};
+  const { operations } = historyOf(run);
+  const people = scenario.clients.map((person, index) => [`c${index + 1}`, person]);
+  const isOwn = ([id, person]: string[]) =>
+    person && operations.every(({ client, request }) => client !== id || (request.member ?? person) === person);
+  return Object.fromEntries(people.filter(isOwn));
+}
+
 export function recordingOf(exercise: Exercise, { run, what = "", explanation }: Failure): Recording | undefined {
   if (!run) return undefined;
   const lesson = lessonOf(exercise, run, what);
-  const recording = new Recording(run, run.end, [], false, lesson && adapted(lesson), explanation?.names);
+  const names = { ...explanation?.names, ...peopleOf(exercise, run) };
+  const recording = new Recording(run, run.end, [], false, lesson && adapted(lesson), names);
   // A run can have findings besides the one of the verdict.
   const index = run.findings.findIndex(({ text }) => what.toLowerCase().startsWith(text.toLowerCase()));
   const finding = recording.findings[Math.max(0, index)];
@@ -37,6 +49,7 @@ export function inWordsOf(recording: Recording, { what, explanation, ...rest }: 
     what: what && reworded(what),
     explanation: explanation && {
       ...explanation,
+      names: Object.fromEntries(Object.keys(explanation.names).map((id) => [id, recording.name(id)])),
       summary: reworded(explanation.summary),
       cause_label: reworded(explanation.cause_label),
       events: explanation.events.map((event) => ({ ...labeled(event), text: reworded(event.text) })),

@@ -12,6 +12,7 @@ import type { Files } from "../engine/command.ts";
 import { assistance, assistantOf } from "./assist/index.ts";
 import { button, element } from "./dom.ts";
 import type { Step } from "./exercise.ts";
+import { origin, pinText, positionOf, showOrigin } from "./origin.ts";
 import { backUp, backupsOf, load, save, watch } from "./storage.ts";
 import { wrapping } from "./wrapping.ts";
 
@@ -22,13 +23,13 @@ function syntaxOf(file: string): Extension {
 
 // Jumping to a line must not scroll the page, because the editor loads while the reader is reading.
 const scrollOnlyEditor = EditorView.scrollHandler.of((view, { head }, { y }) => {
-  const line = y === "start" && view.domAtPos(head).node;
+  const line = y !== "nearest" && view.domAtPos(head).node;
   const target = line instanceof Text ? line.parentElement : line;
   if (!(target instanceof HTMLElement)) return false;
-  view.scrollDOM.scrollTop = target.offsetTop - view.scrollDOM.clientHeight / 5;
+  view.scrollDOM.scrollTop = target.offsetTop - view.scrollDOM.clientHeight * (y === "start" ? 0.2 : 0.5);
   return true;
 });
-const COMMON = [basicSetup, syntaxHighlighting(classHighlighter), wrapping, scrollOnlyEditor];
+const COMMON = [basicSetup, syntaxHighlighting(classHighlighter), wrapping, scrollOnlyEditor, origin];
 
 const LARGE_DELETION = 200; // characters; an edit that removes more is preceded by a backup
 
@@ -199,6 +200,21 @@ export class Workspace {
     const anchor = view.state.doc.line(Math.min(line, view.state.doc.lines)).from;
     view.dispatch({ selection: { anchor }, effects: EditorView.scrollIntoView(anchor, { y: "start" }) });
     return view;
+  }
+
+  /** Call it when a check begins. */
+  pin(): void {
+    for (const { view } of this.#files.values()) view.dispatch({ effects: pinText.of(null) });
+  }
+
+  /** Highlights a line of the pinned text, such as "node.py:12", or none. The cursor stays where it is. */
+  highlight(place = ""): void {
+    const [file, line] = place.split(":");
+    for (const [name, { view }] of this.#files) {
+      view.dispatch({ effects: showOrigin.of(name === file ? Number(line) : 0) });
+      const at = positionOf(view.state.field(origin));
+      if (at !== undefined) this.show(name)?.dispatch({ effects: EditorView.scrollIntoView(at, { y: "center" }) });
+    }
   }
 
   #keyOf(file: string): string {

@@ -57,7 +57,7 @@ function format(value: unknown): string {
   }
 }
 
-function nodeGlobals(main: string, listen: (listener: Listener) => void, print: Listener, log: Listener) {
+function nodeGlobals(main: string, source: string, listen: (one: Listener) => void, print: Listener, log: Listener) {
   const emitter = (wanted: string, ending: string) => ({
     on(event: string, listener: Listener) {
       if (event === wanted) listen((line) => listener(line + ending));
@@ -80,7 +80,7 @@ function nodeGlobals(main: string, listen: (listener: Listener) => void, print: 
   const write = (...values: unknown[]) => log(`${values.map(format).join(" ")}\n`);
   const streams = { stdin: emitter("data", "\n"), stdout: { write: print }, stderr: { write: log } };
   return {
-    process: { argv: ["node", main], env: {}, getBuiltinModule, ...streams },
+    process: { argv: ["node", main], env: { LAB_BROWSER_SOURCE: source }, getBuiltinModule, ...streams },
     console: { ...console, log: write, error: write, warn: write, info: write, debug: write },
     Buffer,
   };
@@ -105,6 +105,7 @@ export function typescript({ main, files }: Script): Spawn {
     const printed: string[] = [];
     const globals = nodeGlobals(
       main,
+      files[main],
       (listener) => listeners.push(listener),
       (text) => printed.push(text),
       log,

@@ -2,6 +2,7 @@
 import { makeSvg } from "../../lib/page/cluster.js";
 import { keep, setAttribute, setText } from "../../lib/page/part.js";
 import { element } from "../editor/dom.ts";
+import { markOf } from "../editor/explanation.ts";
 import { type Axis, axisOf, LABEL_PX, type Point, yOf } from "./axis.ts";
 import type { Flight, Recording } from "./recording.ts";
 import { shortened } from "./systems/defaults.ts";
@@ -141,7 +142,8 @@ export class Diagram {
   /** The point's time, and its label at the nearest place that none of `lines` crosses. */
   #label({ at, y, label }: Point, lines: Line[], ...[start, direction, tone, isCulprit]: Anchor): Shape[] {
     if (!label) return [];
-    const text = isCulprit ? `✕ Goes wrong here: ${shortened(label, MAX_LABEL - 18)}` : shortened(label, MAX_LABEL);
+    const mark = markOf(this.#recording?.culprit?.isRejected);
+    const text = isCulprit ? `${mark}: ${shortened(label, MAX_LABEL - 18)}` : shortened(label, MAX_LABEL);
     const width = text.length * LETTER_PX + 6;
     const offsets = direction < 0 ? [-width - 7, 7] : [7, -width - 7];
     const places = [1, 1.5, 2].flatMap((scale) => offsets.map((offset) => start + scale * offset));

@@ -3,7 +3,7 @@
 import { type LabCluster, makeSvg, percent } from "../../lib/page/cluster.js";
 import { photoIn } from "../../lib/page/photo.js";
 import { element } from "../editor/dom.ts";
-import type { Arrow, Explanation } from "../editor/explanation.ts";
+import { type Arrow, type Explanation, markOf } from "../editor/explanation.ts";
 import { CROSS, HEAD } from "./diagram.ts";
 import { GoodputChart } from "./goodput.ts";
 import type { Recording } from "./recording.ts";
@@ -17,6 +17,9 @@ const AFTER_CAUSE_PX = 40;
 
 /** An actor's place, as a fraction of the width. */
 type Place = (actor: string) => number;
+
+/** Highlights a line of the reader's code, such as "node.py:12". */
+type ShowLine = (line: string) => void;
 
 function shape(tag: "svg" | "line" | "path" | "text", attributes: object, ...children: (Node | string)[]): SVGElement {
   const made = makeSvg(tag);
@@ -32,13 +35,15 @@ function labelAt(x: number, kind: string, ...content: (Node | string)[]): HTMLEl
   return line;
 }
 
-/** One message, or the copies of a broadcast. */
-function drawArrows(copies: Arrow[], place: Place, isCause: boolean): Element[] {
-  const [{ from, label, sent, arrived }] = copies;
+/** One message, or the copies of a broadcast. `isLast` means that the run ended before it could arrive. */
+function drawArrows(sentCopies: Arrow[], place: Place, isLast: boolean): Element[] {
+  const copies = sentCopies.map((copy) => (isLast ? { ...copy, arrived: copy.arrived ?? copy.sent } : copy));
+  const [{ from, to, label, sent, arrived, rejected }] = copies;
+  if (from === to) return [labelAt(place(from), rejected ? "saved pg-rejected" : "saved", ...photoIn(label), label)];
   const shapes = copies.flatMap(({ to, arrived }) => {
     const direction = Math.sign(place(to) - place(from));
     const end = percent(place(to) - (arrived === null ? direction * 0.04 : 0));
-    const kinds = `pg-message${arrived === null ? " pg-lost" : ""}${isCause ? " pg-culprit" : ""}`;
+    const kinds = `pg-message${arrived === null ? " pg-lost" : ""}${rejected ? " pg-culprit" : ""}`;
     const tip = shape("path", { class: kinds, d: arrived === null ? CROSS : HEAD, transform: `scale(${direction} 1)` });
     const line = shape("line", { class: kinds, x1: percent(place(from)), x2: end, y1: 4, y2: 4 });
     return [line, shape("svg", { x: end, y: 4 }, tip)];
@@ -47,8 +52,33 @@ function drawArrows(copies: Arrow[], place: Place, isCause: boolean): Element[] 
   const fate = copies.every((copy) => copy.arrived === null) ? " (not delivered)" : delay;
   const places = [from, ...copies.map(({ to }) => to)].map(place);
   const middle = (Math.min(...places) + Math.max(...places)) / 2;
-  const svg = shape("svg", { "data-tone": isCause ? "bad" : "accent" }, ...shapes);
+  const svg = shape("svg", { "data-tone": rejected ? "bad" : "accent" }, ...shapes);
   return [labelAt(middle, "sent", ...photoIn(label), label + fate), svg];
+}
+
+/** The arrows as a button, if the line that made them is known. */
+function selectable(drawn: Element[], { from, to, label, place }: Arrow): HTMLElement {
+  if (!place) return element("div", { ariaHidden: "true" }, ...drawn);
+  const origin = `${from === to ? "saved" : "sent"} from ${place}`;
+  const ariaLabel = `${label}, ${origin}`;
+  drawn[0].firstElementChild?.append(element("small", {}, origin));
+  return element("button", { type: "button", className: "pg-output", value: place, ariaLabel }, ...drawn);
+}
+
+/** At first, the output directly above the mark is selected. */
+function connectToCode(list: HTMLElement, showLine?: ShowLine): void {
+  const outputs = [...list.querySelectorAll("button")];
+  const select = (chosen?: HTMLButtonElement) => {
+    for (const output of outputs) output.ariaPressed = String(output === chosen);
+    if (chosen) showLine?.(chosen.value);
+  };
+  for (const output of outputs) output.onclick = () => select(output);
+  select(outputs.find((output) => output.nextElementSibling?.querySelector(".pg-why")));
+}
+
+function drawMark(x: number, isRejected: boolean, why: string): HTMLElement {
+  const mark = shape("svg", {}, shape("text", { class: "pg-culprit", y: 12 }, markOf(isRejected) + (why && ":")));
+  return labelAt(x, "why", mark, why);
 }
 
 /** The crashes and pauses that last through an event, as bars on their lanes. */
@@ -64,28 +94,29 @@ function drawOutages({ events }: Explanation, index: number, place: Place): HTML
 }
 
 function drawEvent(explanation: Explanation, index: number): HTMLElement {
-  const { actors, events, messages, cause, cause_label, summary } = explanation;
+  const { actors, events, messages, cause, cause_label, at } = explanation;
   const { kind, node, label, text } = events[index];
   const place: Place = (actor) => (actors.indexOf(actor) + 0.5) / actors.length;
   const x = node && actors.includes(node) ? place(node) : 0.5;
   const own = messages.filter(({ event }) => event === index);
-  const broadcasts = [...Map.groupBy(own, ({ from, label }) => `${from} ${label}`).values()];
-  const arrows = broadcasts.map((copies) => drawArrows(copies, place, index === cause && copies === broadcasts.at(-1)));
+  const isRejected = own.some(({ rejected }) => rejected);
+  const mark = index === cause ? drawMark(x, isRejected, cause_label) : "";
+  const keyOf = (one: Arrow) => `${one.from} ${one.label} ${one.place} ${one.rejected}`;
+  const arrows = [...Map.groupBy(own, keyOf).values()].flatMap((copies) => [
+    selectable(drawArrows(copies, place, index >= cause && copies[0].sent === at), copies[0]),
+    copies[0].rejected ? mark : "",
+  ]);
   const note = label && labelAt(x, node ? kind : `${kind} pg-everywhere`, ...photoIn(label), label);
-  const parts = kind === "timer" ? [note, ...arrows.flat()] : [...arrows.flat(), note];
+  if (note) note.ariaHidden = "true";
+  const parts = kind === "timer" || kind === "start" ? [note, ...arrows] : [...arrows, note];
   const drawn = actors.length > 0 ? [...drawOutages(explanation, index, place), ...parts] : [text];
-  const drawing = element("div", { ariaHidden: "true", title: text }, ...drawn);
-  const row = element("li", {}, drawing, element("span", { className: "lab-unseen" }, text));
-  if (index !== cause) return row;
-  const repeatsVerdict = summary.toLowerCase().includes(cause_label.toLowerCase().replace(/\.{3}$/, ""));
-  const why = repeatsVerdict ? "" : cause_label;
-  const mark = shape("svg", {}, shape("text", { class: "pg-culprit", y: 12 }, `✕ Goes wrong here${why && ":"}`));
-  row.append(labelAt(x, "why", mark, why));
-  row.className = "pg-cause";
+  const drawing = element("div", { title: text }, ...drawn, isRejected ? "" : mark);
+  const row = element("li", {}, actors.length > 0 ? element("span", { className: "lab-unseen" }, text) : "", drawing);
+  if (mark) row.className = isRejected ? "pg-cause" : "pg-cause pg-noticed";
   return row;
 }
 
-function drawEvents(explanation: Explanation): HTMLElement {
+function drawEvents(explanation: Explanation, showLine?: ShowLine): HTMLElement {
   const { actors, names, events } = explanation;
   const lanes = actors.map((actor) => element("span", {}, names[actor]));
   const list = element("ol", {});
@@ -98,6 +129,7 @@ function drawEvents(explanation: Explanation): HTMLElement {
     shownTime = time;
     list.append(row);
   }
+  connectToCode(list, showLine);
   const heading = element("div", { className: "pg-lanes", ariaHidden: "true", hidden: lanes.length === 0 }, ...lanes);
   const view = element("div", { className: "pg-steps", role: "group", ariaLabel: "What happened" }, heading, list);
   new ResizeObserver(() => {
@@ -142,9 +174,9 @@ function drawViews({ subject, columns, views, names }: Explanation): HTMLElement
 }
 
 /** A run has a `recording`, and a unit test has none. */
-export function drawExplanation(explanation: Explanation, recording?: Recording): HTMLElement {
+export function drawExplanation(explanation: Explanation, recording?: Recording, showLine?: ShowLine): HTMLElement {
   const state = (recording && drawLesson(explanation, recording)) ?? drawViews(explanation);
-  const parts = [drawEvents(explanation)];
+  const parts = [drawEvents(explanation, showLine)];
   if (state) parts.push(element("div", { className: "pg-outcome", role: "group", ariaLabel: "State" }, state));
   for (const part of parts) part.tabIndex = 0; // it may scroll
   return element("div", { className: "pg-explained" }, ...parts);

@@ -145,7 +145,7 @@ export class Recording implements Cast {
     const named = this.system.clientName ? finding : finding.replace(/\w+/g, own);
     return (this.system.rename?.(named, this) ?? named)
       .replace(/\bnode (\d+)/g, (_, number) => this.name(`n${number}`))
-      .replace(/\b(?:client |member-|worker-)(\d+)/g, (_, number) => this.name(`c${number}`));
+      .replace(/\b(?:[Cc]lient |member-|worker-)(\d+)/g, (_, number) => this.name(`c${number}`));
   }
 
   #flights(messages: Message[]): Flight[] {

@@ -63,7 +63,7 @@ Transactions transactions_of(const History& history, Violations& found) {
       transaction.accesses.push_back({key, operation.request["value"].integer(), {}});
     }
     if (operation.outcome() == Outcome::unknown || !values) {
-      if (!operation.is_excused) found.push_back(unusable(operation, i, history.end));
+      if (!operation.is_excused) found.push_back(rejecting(unusable(operation, i, history.end), i));
       break;
     }
     if (type == "read") transaction.accesses.push_back({key, std::nullopt, *values});
@@ -95,15 +95,16 @@ void check_abort(const History& history, const Transactions& transactions, std::
       victim.accesses, [](const ListAccess& access) { return access.appended.has_value(); });
   const auto is_rival = [&](const Transaction& other) { return conflict(victim, other); };
   if (writes && std::ranges::any_of(transactions.all, is_rival)) return;
-  found.push_back({std::string(few_aborts.name),
-                   last.name() + " was aborted, but should have succeeded, because " +
-                       (writes ? "no overlapping transaction conflicts with " + victim.name
-                               : victim.name + " only reads"),
-                   victim.returned, transactions.operations[at]});
+  found.push_back(
+      rejecting({std::string(few_aborts.name),
+                 last.name() + " was aborted, but should have succeeded, because " +
+                     (writes ? "no overlapping transaction conflicts with " + victim.name
+                             : victim.name + " only reads"),
+                 victim.returned, transactions.operations[at]}));
 }
 
-void check_fresh(const Transactions& transactions, std::size_t reader_at, std::size_t writer_at,
-                 Violations& found) {
+void check_fresh(const History& history, const Transactions& transactions, std::size_t reader_at,
+                 std::size_t writer_at, Violations& found) {
   const Transaction& reader = transactions.all[reader_at];
   const Transaction& writer = transactions.all[writer_at];
   if (reader.ending != Ending::committed || writer.ending != Ending::committed) return;
@@ -119,6 +120,14 @@ void check_fresh(const Transactions& transactions, std::size_t reader_at, std::s
                            ", without the " + std::to_string(*write.appended) + " that " +
                            writer.name + " had committed before " + reader.name + " began",
                        reader.returned, cited});
+      const auto is_that_read = [&](std::size_t i) {
+        const Operation& one = history.operations[i];
+        return one.request.type() == "read" && one.request["key"] == read.key &&
+               elements_of(one.reply["values"]) == read.found;
+      };
+      const std::vector<std::size_t>& own = transactions.operations[reader_at];
+      if (const auto stale = std::ranges::find_if(own, is_that_read); stale != own.end())
+        found.back().rejected_reply = *stale;
       return;
     }
   }
@@ -146,13 +155,13 @@ void check_dirty_reads(const History& history, const Transactions& transactions,
       const std::size_t writer = owners[append->second];
       const Operation& last = history.operations[transactions.operations[writer].back()];
       if (last.request.type() == "commit" && last.called <= *read.returned) continue;
-      found.push_back({"read-committed",
-                       "dirty read: " + transactions.all[reader].name + " read " +
-                           read.request["key"].text() + " as " + read.reply["values"].brief() +
-                           ", but should not see the " + value.dump() + ", because " +
-                           transactions.all[writer].name + " had not committed it",
-                       *read.returned,
-                       {append->second, i}});
+      found.push_back(rejecting(
+          {"read-committed",
+           "dirty read: " + transactions.all[reader].name + " read " + read.request["key"].text() +
+               " as " + read.reply["values"].brief() + ", but should not see the " + value.dump() +
+               ", because " + transactions.all[writer].name + " had not committed it",
+           *read.returned,
+           {append->second, i}}));
       return;
     }
   }
@@ -176,7 +185,7 @@ Violations check_accounts(const Settings&, const History& history) {
   for (std::size_t at = 0; at < transactions.all.size(); ++at) {
     check_abort(history, transactions, at, found);
     for (std::size_t earlier = 0; earlier < at; ++earlier) {
-      check_fresh(transactions, at, earlier, found);
+      check_fresh(history, transactions, at, earlier, found);
     }
   }
   check_dirty_reads(history, transactions, found);

@@ -290,7 +290,8 @@ class Checker {
 
   void report(const char* promise, std::size_t index, Instant at, const std::string& what,
               std::optional<std::size_t> cause = {}) {
-    found_.push_back({promise, history_.operations[index].name() + " " + what, at, {index}});
+    found_.push_back(
+        rejecting({promise, history_.operations[index].name() + " " + what, at, {index}}));
     if (cause) found_.back().operations.push_back(*cause);
   }
 

@@ -212,10 +212,12 @@ class PhotoChecker {
     const Operation& one = operations_[read];
     std::vector<std::size_t> cited{read};
     if (!others.empty()) cited.push_back(others.back());
-    found_.push_back({promise,
-                      std::string(one.is_final ? "the final read" : "a read") + " shows " +
-                          views_text(total(read)) + " of " + photo_ + ", but " + but,
-                      *one.returned, cited});
+    found_.push_back(
+        rejecting({promise,
+                   std::string(one.is_final ? "the final read" : "a read") + " shows " +
+                       views_text(total(read)) + " of " + photo_ + ", but " + but,
+                   *one.returned, cited},
+                  read));
   }
 
   /// A view without a reply may be in the log, so it may be counted.

@@ -13,8 +13,8 @@ Violations check(const Settings&, const History& history) {
     const Operation& operation = history.operations[i];
     const Json& echoed = operation.reply["echo"];
     if (operation.outcome() != Outcome::ok || echoed == operation.request["echo"]) continue;
-    found.push_back(
-        {"same-text", operation.name() + " returned " + echoed.brief(), *operation.returned, {i}});
+    found.push_back(rejecting(
+        {"same-text", operation.name() + " returned " + echoed.brief(), *operation.returned, {i}}));
   }
   return found;
 }

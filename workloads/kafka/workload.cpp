@@ -46,7 +46,8 @@ class LogChecker {
     shown.push_back(i);
     core::Instant at;
     for (const std::size_t one : shown) at = std::max(at, operations_[one].returned.value_or(at));
-    found_.push_back({promise, operations_[i].name() + " " + what, at, std::move(shown)});
+    found_.push_back(
+        rejecting({promise, operations_[i].name() + " " + what, at, std::move(shown)}, i));
   }
 
   void place(const std::string& key, Offset offset, const Json& message, std::size_t i) {

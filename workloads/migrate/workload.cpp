@@ -119,6 +119,7 @@ class Checker {
       }
       std::erase_if(violation.operations, [&](std::size_t index) { return index < added; });
       for (std::size_t& index : violation.operations) index -= added;
+      if (violation.rejected_reply) *violation.rejected_reply -= added;
       found_.push_back(violation);
     }
   }
@@ -162,6 +163,7 @@ class Checker {
       const auto last = last_write(key, request.called - lag);
       if (is_current(key, caption_in(dump, key), last)) continue;
       Violation violation{promise, holding(dump, key), *request.returned, {dump}};
+      violation.about = Json::object({{"key", key}});
       if (last) {
         const Operation& write = operations_[*last];
         const auto age = (request.called - *write.returned) / milliseconds(1);
@@ -189,11 +191,13 @@ class Checker {
       if (caption_in(old_dump, key) == caption_in(new_dump, key)) continue;
       std::vector<std::size_t> shown = writes_[key];
       shown.push_back(new_dump);
-      return found_.push_back(
-          {"complete",
-           holding(new_dump, key) + ", and the old store with " +
-               text_of(caption_in(old_dump, key)),
-           std::max(*operations_[old_dump].returned, *operations_[new_dump].returned), shown});
+      found_.push_back({"complete",
+                        holding(new_dump, key) + ", and the old store with " +
+                            text_of(caption_in(old_dump, key)),
+                        std::max(*operations_[old_dump].returned, *operations_[new_dump].returned),
+                        shown});
+      found_.back().about = Json::object({{"key", key}});
+      return;
     }
     check_contents("complete", new_dump, {});
   }
@@ -208,12 +212,12 @@ class Checker {
     const Operation& one = operations_[index];
     const bool is_late = one.returned.value_or(history_.end) - one.called > max_latency;
     if (!is_late && (!one.returned || is_served(one))) return;
-    found_.push_back({"online",
-                      one.name() +
-                          (is_late ? " waited for more than 500 ms" : " got " + one.reply.brief()) +
-                          ", in a run without faults",
-                      is_late ? one.called + max_latency + milliseconds(1) : *one.returned,
-                      {index}});
+    found_.push_back(rejecting(
+        {"online",
+         one.name() + (is_late ? " waited for more than 500 ms" : " got " + one.reply.brief()) +
+             ", in a run without faults",
+         is_late ? one.called + max_latency + milliseconds(1) : *one.returned,
+         {index}}));
   }
 
   void check_old_store_load() {
@@ -224,6 +228,7 @@ class Checker {
         found_.push_back({"scan-budget",
                           "the old store was sent more than 50 scans, although 11 read all of it",
                           sent.at});
+        found_.back().rejected_message = sent;
       }
       const bool is_serving = sent.from == old_store && (type == "got" || type == "stored");
       if (is_serving && !keeps_old_ && sent.at > deadline) {
@@ -242,10 +247,12 @@ class Checker {
                                    *operations_[first_finals_["n2"]].returned);
     for (const Sent& sent : history_.sent) {
       if (sent.to != old_store || sent.at <= since) continue;
-      return found_.push_back({"retired",
-                               sent.from + " still sent " + sent.body.type() +
-                                   " to the old store, long after the faults had ended",
-                               sent.at});
+      found_.push_back({"retired",
+                        sent.from + " still sent " + sent.body.type() +
+                            " to the old store, long after the faults had ended",
+                        sent.at});
+      found_.back().rejected_message = sent;
+      return;
     }
   }
 

@@ -191,6 +191,7 @@ class Checker {
     if (request.is_served && (request.rendered.empty() || request.rendered[0] > request.ended)) {
       report("rendered", request, request.ended,
              request.name + " got thumbnail_ok before the renderer had finished it");
+      if (request.ended <= history_.end) found_.back().rejected_reply = request.index;
     }
     if (request.attempts.size() > 3) {
       report("bounded-attempts", request, request.attempts[3],

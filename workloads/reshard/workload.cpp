@@ -198,7 +198,7 @@ class ShardChecker {
  private:
   void report(const char* promise, const std::string& what, std::vector<std::size_t> shown) {
     const Instant at = *all_[shown.back()].returned;
-    found_.push_back({promise, what, at, std::move(shown)});
+    found_.push_back(rejecting({promise, what, at, std::move(shown)}));
   }
 
   /// A request sees at least what was seen before it began.

@@ -59,13 +59,15 @@ void check_member(const History& history, const std::vector<std::size_t>& orders
       report("as-told", ", but was printed");
     } else if (!has_faults && fate.is_null() && wanted <= opening_balance) {
       report("fault-free", ", although the member had enough credits");
+      found.back().rejected_reply = i;
     }
   }
   const Json& listed = history.operations[last].reply["balances"][member];
   const Json balance = listed.is_null() ? opening_balance : listed;
   if (cost <= opening_balance && balance == opening_balance - cost) return;
-  std::string what = member + " began with " + std::to_string(opening_balance) +
-                     " credits and got prints for " + std::to_string(cost);
+  std::string what = "member " + member + " began with " + std::to_string(opening_balance) +
+                     " credits and got " +
+                     (cost == 0 ? "no prints" : "prints that cost " + std::to_string(cost));
   if (cost <= opening_balance) {
     what += ", so should have " + std::to_string(opening_balance - cost) + ", but has " +
             balance.dump();
@@ -84,7 +86,7 @@ Violations check(const Settings& settings, const History& history) {
     if (one.request.type() == "order" && !one.is_final) members[one.request["member"]].push_back(i);
     if (!one.is_final || one.reply["accepted"] != false) continue;
     const char* although = " was rejected, although it was affordable and the faults were over";
-    found.push_back({"progress", one.name() + although, history.end, {i}});
+    found.push_back(rejecting({"progress", one.name() + although, history.end, {i}}));
   }
   for (const auto& [member, orders] : members) {
     check_member(history, orders, *last, settings.text("faults") != "none", found);
@@ -96,9 +98,13 @@ Violations check(const Settings& settings, const History& history) {
 Json generate(const Draw& draw) {
   if (draw.role != "shop") return {};
   const std::int64_t member = (draw.number + draw.prng.between(3, 6)) / 3;
+  constexpr std::int64_t first_final = 1'000'000;  // the order after the faults is a new member's
+  const std::string name = draw.number < first_final
+                               ? "m" + std::to_string(member)
+                               : "guest" + std::to_string(draw.number - first_final);
   return Json::object({{"type", "order"},
                        {"order", draw.number},
-                       {"member", "m" + std::to_string(member)},
+                       {"member", name},
                        {"price", draw.prng.between(2, 7)}});
 }
 

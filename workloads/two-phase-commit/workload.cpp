@@ -70,10 +70,11 @@ void check_last_order(const History& history, std::size_t index, const Operation
   };
   if (last.reply["committed"] != false) return;
   if (std::ranges::any_of(history.operations, took_credit)) return;
-  found.push_back({"progress",
-                   last.name() + " was aborted, although its items were free and the faults over",
-                   history.end,
-                   {index}});
+  found.push_back(
+      rejecting({"progress",
+                 last.name() + " was aborted, although its items were free and the faults over",
+                 history.end,
+                 {index}}));
 }
 
 Violations check(const Settings& settings, const History& history) {
@@ -92,7 +93,7 @@ Violations check(const Settings& settings, const History& history) {
     if (order.returned && had_rival(history, order)) continue;
     const std::string got = order.returned ? order.reply.brief() + ", although its items were free"
                                            : "no reply, although nothing had failed";
-    found.push_back({"fault-free", order.name() + " got " + got, history.end, {i}});
+    found.push_back(rejecting({"fault-free", order.name() + " got " + got, history.end, {i}}));
   }
   return found;
 }

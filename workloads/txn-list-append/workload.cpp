@@ -54,11 +54,12 @@ Violations check_transactions(const Settings& settings, const History& history) 
     if (operation.outcome() == Outcome::ok && read_results(operation, transaction)) {
       transaction.ending = check::Ending::committed;
     } else if (operation.outcome() == Outcome::ok) {
-      found.push_back({std::string(well_formed.name),
-                       operation.name() + " got " + operation.reply.brief() +
-                           ", which must repeat each step, with a list of integers for a read",
-                       transaction.returned,
-                       {i}});
+      found.push_back(
+          rejecting({std::string(well_formed.name),
+                     operation.name() + " got " + operation.reply.brief() +
+                         ", which must repeat each step, with a list of integers for a read",
+                     transaction.returned,
+                     {i}}));
     }
     // A final append only tests progress: it may be repeated, and nobody reads its key.
     if (operation.is_final && transaction.accesses.front().appended) continue;

@@ -59,6 +59,8 @@ class RegisterChecker {
     core::Instant at;
     for (const std::size_t i : shown) at = std::max(at, operations_[i].returned.value_or(at));
     found_.push_back({std::string(promise.name), what, at, std::move(shown)});
+    const std::vector<std::size_t>& cited = found_.back().operations;
+    if (cited.size() == 1) found_.back().rejected_reply = cited.front();
   }
 
   void add_edge(std::size_t from, std::size_t to, Dependency dependency, const Json& key) {

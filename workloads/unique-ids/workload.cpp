@@ -17,11 +17,12 @@ Violations check(const Settings&, const History& history) {
     const auto [entry, is_new] = first.emplace(operation.reply["id"], i);
     if (is_new) continue;
     const Operation& other = history.operations[entry->second];
-    found.push_back(
+    found.push_back(rejecting(
         {"unique",
          other.name() + " and " + operation.name() + " both returned " + entry->first.brief(),
          std::max(*other.returned, *operation.returned),
-         {entry->second, i}});
+         {entry->second, i}},
+        other.returned > operation.returned ? entry->second : i));
   }
   return found;
 }

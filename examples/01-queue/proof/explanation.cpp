@@ -1,7 +1,7 @@
 #include "explanation.hpp"
 
+#include <algorithm>
 #include <array>
-#include <charconv>
 
 namespace queue {
 
@@ -97,20 +97,12 @@ constexpr auto rules = std::to_array<sim::RuleText>({
 
 std::span<const sim::RuleText> rule_texts() { return rules; }
 
-std::optional<std::uint64_t> task_named_in(std::string_view message) {
-  constexpr std::string_view word = "task";
-  for (std::size_t at = message.find(word); at != message.npos; at = message.find(word, at + 1)) {
-    const std::string_view rest = message.substr(at + word.size());
-    if (!rest.starts_with(' ') && !rest.starts_with('=')) continue;
-    std::uint64_t task = 0;
-    const auto parsed = std::from_chars(rest.data() + 1, rest.data() + rest.size(), task);
-    if (parsed.ec == std::errc()) return task;
-  }
-  return {};
-}
-
-sim::Account account_of(const sim::Finding& finding, sim::Account account) {
-  sim::cite_rule(rules, {finding.checker, finding.checker + ": " + finding.what}, account);
+sim::Account account_of(const sim::Finding& finding, sim::Account account,
+                        std::span<const sim::Promise> promises) {
+  const std::string& rule = finding.evidence.rule;
+  sim::cite_rule(rules, rule.empty() ? finding.checker : rule, account);
+  const bool is_promise = std::ranges::count(promises, finding.checker, &sim::Promise::name) > 0;
+  if (rule.empty() && is_promise) account.rule.clear();
   return account;
 }
 

@@ -42,12 +42,6 @@ TEST(QueueExplanation, EachPromiseHasAReading) {
   }
 }
 
-TEST(QueueExplanation, FindsTheFirstTaskInAMessage) {
-  EXPECT_EQ(task_named_in("node 1: task 14 duplicates task 3"), 14U);
-  EXPECT_EQ(task_named_in("the broker did not log task_failed{task=62}"), 62U);
-  EXPECT_EQ(task_named_in("an enqueue of 2 tasks 3 times returned no task"), std::nullopt);
-}
-
 TEST(QueueDifference, NamesTheFieldItsTaskAndBothValues) {
   const std::string payload = R"({"a": [1], "b": "} task=9"})";
   EXPECT_EQ(contrast_of(DeadLetters{{letter_of(1, 3, payload), letter_of(7, 2)}, false},

@@ -42,6 +42,15 @@ std::uint64_t bytes_in(const std::vector<Record>& records) {
 
 }  // namespace
 
+void Invariants::broken(std::string checker, std::string what, std::optional<TaskId> task) {
+  if (!task) task = task_;
+  sim::Finding finding{std::move(checker), std::move(what)};
+  if (task) finding.about = task->value;
+  finding.evidence.rejected = write_ == sim::OutputId{} ? outputs_.current() : write_;
+  finding.evidence.observed = "the broker is checked after its step";
+  Judge::broken(std::move(finding));
+}
+
 void Invariants::check(const Queue& broker, const Input& input, Writes writes,
                        std::span<const Reply> replies) {
   if (found()) return;
@@ -56,15 +65,18 @@ void Invariants::check(const Queue& broker, const Input& input, Writes writes,
   if (persisted != nullptr && persisted->lane == core::Lane::control) on_durable(persisted->seq);
 
   std::vector<const Record*> records;
-  for (const core::Write<Protocol>& write : writes) {
-    if (write.lane != core::Lane::control) continue;
+  std::vector<sim::OutputId> origins;  // of each record
+  outputs_.each(sim::OutputKind::write, writes, [&](const core::Write<Protocol>& write) {
+    if (write.lane != core::Lane::control) return;
     unsynced_.emplace_back(now_, write);
     last_write_ = write.seq;
     log_bytes_ += bytes_in(write.records);
     for (const Record& record : write.records) records.push_back(&record);
-  }
-  auto record = records.begin();
-  for (; record != records.end() && is_expiry(**record); ++record) take_record(**record, nullptr);
+    origins.resize(records.size(), outputs_.current());
+  });
+  std::size_t next = 0;
+  for (; next < records.size() && is_expiry(*records[next]); ++next)
+    take_record(*records[next], origins[next], nullptr);
   Pending* current = nullptr;
   if (const auto* request = std::get_if<core::Request<Protocol>>(&input)) {
     const Command& command = request->command;
@@ -80,7 +92,7 @@ void Invariants::check(const Queue& broker, const Input& input, Writes writes,
       arrived.key_wait_ms = key_wait_ms(std::get<Enqueue>(command), situation);
     current = &pending_.emplace_back(std::move(arrived));
   }
-  for (; record != records.end(); ++record) take_record(**record, current);
+  for (; next < records.size(); ++next) take_record(*records[next], origins[next], current);
   if (found()) return;
   if (current != nullptr) check_complete(*current);
   check_state(broker, records, start != nullptr);
@@ -129,13 +141,16 @@ void Invariants::check_state(const Queue& broker, const std::vector<const Record
   if (has_started || !records.empty() || is_overdue()) next_due_ = log_.next_due(now_.mono);
   if (is_overdue()) {
     const LoggedTask& due = log_.tasks.at(next_due_->task);
-    broken("written-as-told", name_of(due.token) + " of " + name_of(due.info.task) +
-                                  " has ended, but nothing was logged");
+    broken(
+        "written-as-told",
+        name_of(due.token) + " of " + name_of(due.info.task) + " has ended, but nothing was logged",
+        due.info.task);
   }
   std::optional<std::string> wrong;
   for (const Record* record : records) {
     if (const auto id = task_in(*record); id && !wrong) {
       wrong = log_.difference(broker, *id, now_.mono);
+      if (wrong) task_ = id;
     }
   }
   const bool is_sweep = has_started || ++steps_ % 128 == 0;
@@ -161,6 +176,7 @@ void Invariants::check_deadlines(const Queue& broker) {
     const LoggedTask* task = log_.find(next_due_->task);
     cause = ", when the " + seconds(task->length) + (task->is_held() ? " lease" : " delay") +
             " of " + name_of(task->info.task) + " ends";
+    task_ = task->info.task;
   }
   broken("woken-in-time", "the broker's timer fires " + from_now(broker.next_timeout(), now_.mono) +
                               "; expected " + from_now(first, now_.mono) + cause);

@@ -54,6 +54,9 @@ class Invariants : public sim::Judge {
     std::vector<Record> records;
   };
 
+  /// Adds the record or reply that is being checked. `task` is by default the task of that.
+  void broken(std::string checker, std::string what, std::optional<TaskId> task = {});
+
   // invariants.cpp: steps, restarts, the timer and snapshots.
   void on_start(const Queue& broker, const core::Recovered<Protocol>& recovered);
   void on_durable(core::WriteSeq last);
@@ -65,7 +68,7 @@ class Invariants : public sim::Judge {
   void check_recovery(Snapshot snapshot);
 
   // invariants_records.cpp: what may be logged.
-  void take_record(const Record& record, Pending* current);
+  void take_record(const Record& record, sim::OutputId write, Pending* current);
   void check_expiry(const Record& record);
   void check_failed_attempt(const Record& record, const LoggedTask& task, ReturnReason reason);
   void check_backoff(const TaskReturned& record, std::uint32_t attempts);
@@ -81,8 +84,12 @@ class Invariants : public sim::Judge {
   Result success_of(const Command& command) const;
   QueueInfo view_of(const std::string& queue) const;
   void decide_polls();
+  void check_reply(const Reply& reply);
   void check_replies(std::span<const Reply> replies);
 
+  sim::Outputs outputs_;
+  sim::OutputId write_;         // of the record that is being checked
+  std::optional<TaskId> task_;  // of that record, or of the request whose reply is being checked
   Config config_;
   core::Now now_;
   std::uint64_t steps_ = 0;

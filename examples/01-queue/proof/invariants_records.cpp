@@ -23,8 +23,10 @@ void Invariants::require_record(const Record& actual, const Record& expected,
          task_in(expected).transform([](TaskId task) { return task.value; }));
 }
 
-void Invariants::take_record(const Record& record, Pending* current) {
+void Invariants::take_record(const Record& record, sim::OutputId write, Pending* current) {
   if (found()) return;
+  write_ = write;
+  task_ = task_in(record);
   if (const auto* leased = std::get_if<TaskLeased>(&record)) {
     check_lease(*leased, current);
   } else if (current != nullptr) {
@@ -32,6 +34,8 @@ void Invariants::take_record(const Record& record, Pending* current) {
   } else {
     check_expiry(record);
   }
+  write_ = {};
+  task_.reset();
   if (!found()) log_.apply(now_, record);
 }
 

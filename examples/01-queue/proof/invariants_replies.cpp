@@ -78,8 +78,10 @@ void Invariants::decide_polls() {
     const auto& command = std::get<Lease>(poll.request.command);
     const auto task = log_.oldest_available(command.queue, now_.mono);
     if (task && can_take(poll, command.queue)) {
-      broken("written-as-told", name_of(*task) + " is available and " + command.worker +
-                                    " asks for it, but the broker did not lease it");
+      broken("written-as-told",
+             name_of(*task) + " is available and " + command.worker +
+                 " asks for it, but the broker did not lease it",
+             task);
     }
     if (poll.effects == 0 && now_.mono < *poll.polls_until) continue;
     poll.polls_until.reset();
@@ -87,37 +89,39 @@ void Invariants::decide_polls() {
   }
 }
 
-void Invariants::check_replies(std::span<const Reply> replies) {
-  for (const Reply& reply : replies) {
-    const auto one = std::ranges::find_if(pending_, [&](const Pending& other) {
-      return other.request.session == reply.session && other.request.request == reply.request;
-    });
-    const auto untimely = [&](const std::string& to) {
-      broken("answered-once", "the broker replied (" + phrase_of(reply.result) + ") to " + to);
-    };
-    if (one == pending_.end())
-      return untimely("a request that is answered, or whose client is gone");
-    if (one->polls_until) {
-      return untimely("a valid long poll with " + seconds(*one->polls_until - now_.mono) + " left");
-    }
-    if (one->after > last_durable_) {
-      return untimely(one->name() + " before log write " + std::to_string(one->after.value) +
-                      " was durable");
-    }
-    const auto* refused = std::get_if<Refused>(&reply.result);
-    Result& expected = one->success;
-    if (!one->grounds.empty()) {
-      const bool is_true = refused != nullptr && one->grounds.contains(refused->reason);
-      const Refusal reason = is_true ? refused->reason : *one->grounds.begin();
-      expected =
-          Refused{reason, reason == Refusal::too_many_keys ? one->key_wait_ms : std::nullopt};
-    }
-    if (reply.result != expected) {
-      broken("told-as-it-is", "the reply to " + one->name() + " " +
-                                  contrast(sim::to_text(reply.result), sim::to_text(expected)));
-    }
-    pending_.erase(one);
+void Invariants::check_reply(const Reply& reply) {
+  const auto one = std::ranges::find_if(pending_, [&](const Pending& other) {
+    return other.request.session == reply.session && other.request.request == reply.request;
+  });
+  const auto untimely = [&](const std::string& to) {
+    broken("answered-once", "the broker replied (" + phrase_of(reply.result) + ") to " + to);
+  };
+  if (one == pending_.end()) return untimely("a request that is answered, or whose client is gone");
+  task_ = task_in(one->request.command);
+  if (one->polls_until) {
+    return untimely("a valid long poll with " + seconds(*one->polls_until - now_.mono) + " left");
   }
+  if (one->after > last_durable_) {
+    return untimely(one->name() + " before log write " + std::to_string(one->after.value) +
+                    " was durable");
+  }
+  const auto* refused = std::get_if<Refused>(&reply.result);
+  Result& expected = one->success;
+  if (!one->grounds.empty()) {
+    const bool is_true = refused != nullptr && one->grounds.contains(refused->reason);
+    const Refusal reason = is_true ? refused->reason : *one->grounds.begin();
+    expected = Refused{reason, reason == Refusal::too_many_keys ? one->key_wait_ms : std::nullopt};
+  }
+  if (reply.result != expected) {
+    broken("told-as-it-is", "the reply to " + one->name() + " " +
+                                contrast(sim::to_text(reply.result), sim::to_text(expected)));
+  }
+  pending_.erase(one);
+  task_.reset();
+}
+
+void Invariants::check_replies(std::span<const Reply> replies) {
+  outputs_.each(sim::OutputKind::reply, replies, [&](const Reply& reply) { check_reply(reply); });
   for (const Pending& one : pending_) {
     if (one.polls_until || one.after > last_durable_) continue;
     broken("answered-once",

@@ -56,26 +56,32 @@ Promises::Promises(const AnyOptions& options, Vantage vantage)
 
 /// Of each checker the first time is told, and nothing after an answer that fits no question: what
 /// follows may only be its consequence.
-void Promises::found(std::string_view checker, std::optional<TaskId> about, std::string what) {
+void Promises::found(std::string_view checker, std::optional<TaskId> about, std::string what,
+                     std::string_view rule) {
   const auto explains = [&](const sim::Finding& finding) {
     return finding.checker == checker || finding.checker == misanswered;
   };
   if (std::ranges::any_of(noted_, explains)) return;
+  if (!rule.empty()) what = std::string(rule) + ": " + what;
   sim::Finding finding{std::string(checker), std::move(what)};
+  finding.evidence = {
+      .rule = std::string(rule), .rejected = outputs_.current(), .is_overdue = is_overdue_};
   if (about) finding.about = about->value;
   noted_.push_back(std::move(finding));
 }
 
-void Promises::broken(Promise promise, std::optional<TaskId> about, std::string what) {
+void Promises::broken(Promise promise, std::optional<TaskId> about, std::string what,
+                      std::string_view rule) {
   if (!judges(promise)) return;
-  found(all_promises.at(static_cast<std::size_t>(promise)).name, about, std::move(what));
+  found(all_promises.at(static_cast<std::size_t>(promise)).name, about, std::move(what), rule);
 }
 
 /// What holds no longer dates from `incarnation`.
 void Promises::broken_since(Promise promise, TaskId about, std::uint64_t incarnation,
-                            std::string what) {
-  if (incarnation == incarnation_) return broken(promise, about, std::move(what));
-  broken(Promise::survives_restart, about, std::move(what) + " (the broker crashed in between)");
+                            std::string what, std::string_view rule) {
+  if (incarnation == incarnation_) return broken(promise, about, std::move(what), rule);
+  broken(Promise::survives_restart, about, std::move(what) + " (the broker crashed in between)",
+         rule);
 }
 
 // ---- What clients do ----------------------------------------------------------------------------
@@ -104,9 +110,9 @@ void Promises::on_step(core::Instant, core::NodeId, const core::Now& now,
   } else if (const auto* closed = std::get_if<core::Closed>(&input)) {
     see_closed(closed->session);
   }
-  for (; replies_seen_ < ready.replies.size(); ++replies_seen_) {
-    see_reply(now, ready.replies[replies_seen_]);
-  }
+  outputs_.each(
+      sim::OutputKind::reply, ready.replies, [&](const auto& reply) { see_reply(now, reply); },
+      std::exchange(replies_seen_, ready.replies.size()));
   check_unanswered(input, ready, cores);
   last_ = now;
 }
@@ -464,6 +470,7 @@ std::optional<std::string> Promises::unserved() const {
 }
 
 void Promises::on_overdue(core::Instant) {
+  is_overdue_ = true;
   const auto waiting = std::ranges::count_if(
       tasks_, [&](const auto& one) { return one.second.owed && !has_come_to_its_end(one.second); });
   const std::string others =

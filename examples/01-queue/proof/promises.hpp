@@ -147,9 +147,12 @@ class Promises : public sim::Watcher<AnyQueue, Client> {
     bool names_dead_letter = false;                    // its task was surely a dead letter
   };
 
-  void found(std::string_view checker, std::optional<TaskId> about, std::string what);
-  void broken(Promise promise, std::optional<TaskId> about, std::string what);
-  void broken_since(Promise promise, TaskId about, std::uint64_t incarnation, std::string what);
+  void found(std::string_view checker, std::optional<TaskId> about, std::string what,
+             std::string_view rule = {});
+  void broken(Promise promise, std::optional<TaskId> about, std::string what,
+              std::string_view rule = {});
+  void broken_since(Promise promise, TaskId about, std::uint64_t incarnation, std::string what,
+                    std::string_view rule = {});
 
   void see_start(const core::Now& now, std::uint64_t incarnation);
   void see_request(const core::Now& now, const core::Request<Protocol>& request);
@@ -170,7 +173,8 @@ class Promises : public sim::Watcher<AnyQueue, Client> {
   Task* find(TaskId id);
 
   // reply_rules.cpp
-  void violated(Promise promise, TaskId about, std::uint64_t since, std::string what);
+  void violated(Promise promise, TaskId about, std::uint64_t since, std::string_view rule,
+                std::string what);
   void check_rejections(const core::Now& now, const Asked& asked, const Result& result);
   void check_attempts(TaskId id, const Task& task, std::uint32_t attempts, std::uint32_t seen_now);
   void check_dead_letter(const Task& task, const TaskInfo& letter);
@@ -197,6 +201,8 @@ class Promises : public sim::Watcher<AnyQueue, Client> {
   std::map<core::Bytes, Sent> sent_;  // every payload that is sent is another
   std::map<TaskId, Task> tasks_;
   std::map<std::pair<core::SessionId, core::RequestId>, Asked> asked_;
+  sim::Outputs outputs_;
+  bool is_overdue_ = false;
   std::size_t replies_seen_ = 0;   // of this turn
   std::uint64_t incarnation_ = 0;  // of the broker that runs now
   core::Now last_;                 // of the last step

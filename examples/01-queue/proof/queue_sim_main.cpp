@@ -6,6 +6,8 @@
 
 int main(int argc, char** argv) {
   sim::Program program = sim::program_of<queue::System>();
-  program.narrate = queue::narrate<queue::System>;
+  program.narrate = [](const sim::Plan& plan, const sim::Finding& finding) {
+    return queue::narrate<queue::System>(plan, finding);
+  };
   return sim::run_program(program, argc, argv);
 }

@@ -39,8 +39,9 @@ bool is_long_poll(const Command& command) {
 
 }  // namespace
 
-void Promises::violated(Promise promise, TaskId about, std::uint64_t since, std::string what) {
-  if (vantage_ == Vantage::broker) broken_since(promise, about, since, std::move(what));
+void Promises::violated(Promise promise, TaskId about, std::uint64_t since, std::string_view rule,
+                        std::string what) {
+  if (vantage_ == Vantage::broker) broken_since(promise, about, since, std::move(what), rule);
 }
 
 std::uint64_t Promises::pending_polls() const {
@@ -55,9 +56,9 @@ void Promises::check_rejections(const core::Now& now, const Asked& asked, const 
     const std::optional<HandOut>& holder = find(id)->holder;
     if (!holder || now.mono + rounding >= until || !denies(result, id)) continue;
     if (std::holds_alternative<Ack>(asked.command)) find(id)->is_ack_rejected = true;
-    violated(Promise::stale_lease_refused, id, holder->incarnation,
-             "Valid Lease Accepted: the broker rejected " + name_of(holder->token) + " for " +
-                 name_of(id) + ", which had " + seconds(until - now.mono) + " left");
+    violated(Promise::stale_lease_refused, id, holder->incarnation, "Valid Lease Accepted",
+             "the broker rejected " + name_of(holder->token) + " for " + name_of(id) +
+                 ", which had " + seconds(until - now.mono) + " left");
   }
 }
 
@@ -69,9 +70,8 @@ void Promises::check_attempts(TaskId id, const Task& task, std::uint32_t attempt
     return;
   std::uint64_t since = task.settled_in != 0 ? task.settled_in : incarnation_;
   if (task.holder) since = task.holder->incarnation;
-  violated(Promise::attempts_bounded, id, since,
-           "One Attempt per Delivery: " + name_of(id) + " is at attempt " +
-               std::to_string(attempts) + ", but the lease replies " +
+  violated(Promise::attempts_bounded, id, since, "One Attempt per Delivery",
+           name_of(id) + " is at attempt " + std::to_string(attempts) + ", but the lease replies " +
                (task.operated_by != 0 ? "since its retry " : "") + "account for " +
                counted(seen, "attempt"));
 }
@@ -87,9 +87,8 @@ void Promises::check_empty_poll(const Asked& asked, const Lease& command) {
             ? "nacked " + seconds(waited) + " earlier, and its backoff after attempt " +
                   std::to_string(task.holder->attempt) + " is at most " + seconds(backoff.most)
             : "retried " + seconds(waited) + " earlier";
-    violated(Promise::attempts_bounded, id, incarnation_,
-             "Bounded Backoff: a worker asked for a task and got none, but " + name_of(id) +
-                 " was " + cause);
+    violated(Promise::attempts_bounded, id, incarnation_, "Bounded Backoff",
+             "a worker asked for a task and got none, but " + name_of(id) + " was " + cause);
   }
 }
 
@@ -125,10 +124,9 @@ void Promises::see_operator_reply(const core::Now& now, const Asked& asked, cons
   if (!std::holds_alternative<Done>(result)) {
     if (is_retry && task->retries > 0) --task->retries;
     if (!asked.names_dead_letter || !denies(result, id)) return;
-    return violated(Promise::attempts_bounded, id, task->settled_in,
-                    "Dead Letter Retention: the broker listed " + name_of(id) +
-                        " as a dead letter, but would not " + (is_retry ? "retry" : "drop") +
-                        " it");
+    return violated(Promise::attempts_bounded, id, task->settled_in, "Dead Letter Retention",
+                    "the broker listed " + name_of(id) + " as a dead letter, but would not " +
+                        (is_retry ? "retry" : "drop") + " it");
   }
   task->settled_in = incarnation_;
   if (!is_retry) task->end = End::dropped;
@@ -143,14 +141,13 @@ void Promises::check_dead_letter(const Task& task, const TaskInfo& letter) {
   const std::string name = name_of(letter.task);
   if (task.end == End::dropped) {
     return violated(Promise::attempts_bounded, letter.task, task.settled_in,
-                    "Dead Letter Retention: " + name + " is listed after it was dropped");
+                    "Dead Letter Retention", name + " is listed after it was dropped");
   }
   if (!sent_.contains(task.payload)) return;
   if (letter.max_attempts != max_attempts_of(task)) {
-    violated(Promise::attempts_bounded, letter.task, incarnation_,
-             "Dead Letter Listing: " + name + " allows " +
-                 counted(max_attempts_of(task), "attempt") + ", but is listed with max_attempts " +
-                 std::to_string(letter.max_attempts));
+    violated(Promise::attempts_bounded, letter.task, incarnation_, "Dead Letter Listing",
+             name + " allows " + counted(max_attempts_of(task), "attempt") +
+                 ", but is listed with max_attempts " + std::to_string(letter.max_attempts));
   }
   check_attempts(letter.task, task, letter.attempts, 0);
 }
@@ -160,18 +157,16 @@ void Promises::check_listing(const Asked& asked, const ListDead& command,
   for (std::size_t i = 0; i < letters.tasks.size(); ++i) {
     const TaskId id = letters.tasks[i].task;
     if (i < command.max && id > command.after) continue;
-    violated(Promise::attempts_bounded, id, incarnation_,
-             "Dead Letter Listing: " + name_of(id) + " is entry " + std::to_string(i + 1) +
-                 " of a listing with max " + std::to_string(command.max) + " and after " +
-                 std::to_string(command.after.value));
+    violated(Promise::attempts_bounded, id, incarnation_, "Dead Letter Listing",
+             name_of(id) + " is entry " + std::to_string(i + 1) + " of a listing with max " +
+                 std::to_string(command.max) + " and after " + std::to_string(command.after.value));
   }
   if (letters.more) return;
   for (const auto& [id, task] : tasks_) {
     const bool is_missing = is_surely_dead(task) && task.listed_by < asked.number;
     if (!is_missing || id <= command.after || task.sent.queue != command.queue) continue;
-    violated(Promise::attempts_bounded, id, task.settled_in,
-             "Dead Letter Retention: " + name_of(id) +
-                 " is no longer listed, although it was neither retried nor dropped");
+    violated(Promise::attempts_bounded, id, task.settled_in, "Dead Letter Retention",
+             name_of(id) + " is no longer listed, although it was neither retried nor dropped");
   }
 }
 
@@ -193,9 +188,10 @@ void Promises::check_unanswered(const core::Input<Protocol>& input,
     const std::optional<AnyQueue>& broker = cores.front();
     if (!broker || broker->next_timeout()) return;
     return found(misanswered, task_in(asked.command),
-                 "Every Request Answered: a client " + phrase_of(asked.command) +
+                 "a client " + phrase_of(asked.command) +
                      " and gets no reply, although all writes are durable and no timer is set" +
-                     (asked.outlived_session ? " (another client disconnected meanwhile)" : ""));
+                     (asked.outlived_session ? " (another client disconnected meanwhile)" : ""),
+                 "Every Request Answered");
   }
 }
 

@@ -28,12 +28,7 @@ sim::Program Definition::simulator(std::uint32_t checked, std::string flags) {
   sim::Program program = sys::simulator<AnySystem>(all_promises, checked, std::move(flags));
   program.draw_plan = draw_plan;
   program.narrate = [](const sim::Plan& plan, const sim::Finding& finding) {
-    sim::Account account = narrate<AnySystem>(plan, finding);
-    // Without a rule, the explanation quotes the promise.
-    if (std::ranges::count(all_promises, finding.checker, &sim::Promise::name) > 0)
-      account.rule.clear();
-    sim::cite_rule(rule_texts(), finding, account);
-    return account;
+    return narrate<AnySystem>(plan, finding, all_promises);
   };
   return program;
 }

@@ -101,7 +101,7 @@ void TaskStory::see_answer(core::Instant at, sim::ClientId client,
     if (!call.answered_at || at - *call.answered_at < slow_way) return;
     say_of(call, at, name + " receives the reply that was sent at " + time_of(*call.answered_at));
   } else if (call.gave_task) {
-    say(at, name + " never learns that it has " + queue::name_of(task_));
+    say(at, name + " never learns that it has " + queue::name_of(task_), Kind::note, client);
   } else if (call.answered_at) {
     say_of(call, at,
            name + " never receives the reply that was sent at " + time_of(*call.answered_at));
@@ -121,9 +121,9 @@ void TaskStory::see_outcome(sim::ClientId client, const Outcome& outcome) {
 /// Where it has to do with the task: it works on it, or waits for an answer about it.
 void TaskStory::say_of_client(core::Instant at, sim::ClientId client, const std::string& what) {
   const std::string words = name_of(client) + " " + what;
-  if (follows_all_) return say(at, words, Kind::fault);
+  if (follows_all_) return say(at, words, Kind::fault, client);
   if (at_work_.contains(client)) {
-    return say(at, words + " while holding " + queue::name_of(task_), Kind::fault);
+    return say(at, words + " while holding " + queue::name_of(task_), Kind::fault, client);
   }
   const std::uint32_t life = lives_[client];
   for (const auto& [id, call] : calls_) {
@@ -164,7 +164,7 @@ void TaskStory::see_node_down(core::Instant at) {
     if (line.awaits <= persisted_) line.awaits.reset();
     if (line.awaits && line.awaits != unwritten) line.awaits = unsynced;
   }
-  lines_.push_back({at, "the broker crashes", If::to_the_end, {}, Kind::fault});
+  lines_.push_back({at, "the broker crashes", If::to_the_end, {}, Kind::crash});
 }
 
 void TaskStory::see_start(core::Instant at, const core::Start<Protocol>& start) {
@@ -181,7 +181,7 @@ void TaskStory::see_start(core::Instant at, const core::Start<Protocol>& start) 
     words += is_there ? "; its disk has a record of " : "; its disk has no record of ";
     words += queue::name_of(task_);
   }
-  lines_.push_back({at, std::move(words), If::to_the_end});
+  lines_.push_back({at, std::move(words), If::to_the_end, {}, Kind::start});
   const std::uint64_t saved = start.recovered.snapshot.size();
   detail(at, "the broker replays " +
                  (saved == 0 ? "" : "a snapshot of " + counted(saved, "record") + ", then ") +
@@ -191,12 +191,14 @@ void TaskStory::see_start(core::Instant at, const core::Start<Protocol>& start) 
   }
 }
 
-void TaskStory::see_write(core::Instant at, const core::Write<Protocol>& write) {
+void TaskStory::see_write(core::Instant at, const core::Write<Protocol>& write,
+                          const sim::Origin& origin) {
   if (write.lane == core::Lane::control) {
     for (const Record& record : write.records) {
       if (!follows_all_ && task_in(record) != task_) continue;
       if (const auto* task = std::get_if<TaskEnqueued>(&record)) logged_.insert(task->payload);
       lines_.push_back({at, "the broker logs " + phrase_of(record), If::logged});
+      lines_.back().origin = origin;
       ++records_;
       last_write_ = write.seq;
     }
@@ -235,7 +237,7 @@ void TaskStory::see_request(core::Instant at, const core::Request<Protocol>& req
 }
 
 void TaskStory::see_reply(core::Instant at, const core::Now& now,
-                          const core::Reply<Protocol>& reply) {
+                          const core::Reply<Protocol>& reply, const sim::Origin& origin) {
   pass(at);
   Call* call = find(reply.session, reply.request);
   if (call == nullptr) return;
@@ -244,29 +246,43 @@ void TaskStory::see_reply(core::Instant at, const core::Now& now,
     --holder_->asked_of_it;
   }
   const std::size_t first = lines_.size();
-  if (follows_all_) {
-    say(at, "the broker replies to " + name_of(call->client) + ": " + phrase_of(reply.result),
-        Kind::reply, call->client);
-  } else if (const Enqueued* enqueued = std::get_if<Enqueued>(&reply.result)) {
-    see_enqueued(at, *call, *enqueued);
-  } else if (const Leased* leased = std::get_if<Leased>(&reply.result)) {
-    for (const LeasedTask& task : leased->tasks) see_leased(at, now, *call, task);
-  } else if (const DeadLetters* letters = std::get_if<DeadLetters>(&reply.result)) {
-    return see_letters(at, *call, *letters);
-  } else if (concerns(*call)) {
-    say_of(
-        *call, at,
-        "the broker replies to " + name_of(call->client) + ": " + see_result(*call, reply.result),
-        Kind::reply);
-  }
+  tell_reply(at, now, *call, reply.result);
+  if (!last_turn_.empty() && last_turn_.back().at != at) last_turn_.clear();
+  last_turn_.push_back(moment_of(
+      {.at = at,
+       .words = "the broker replies to " + name_of(call->client) + ": " + phrase_of(reply.result),
+       .kind = Kind::reply,
+       .client = call->client,
+       .origin = origin}));
   const bool is_change = !follows_all_ && !std::holds_alternative<Refused>(reply.result) &&
-                         !std::holds_alternative<TaskInfo>(reply.result);
+                         !std::holds_alternative<TaskInfo>(reply.result) &&
+                         !std::holds_alternative<DeadLetters>(reply.result);
   const core::WriteSeq awaited = records_ == call->records_before ? unwritten : last_write_;
   for (Line& line : lines_ | std::views::drop(first)) {
-    if (is_change && line.kind == Kind::reply && awaited > persisted_) line.awaits = awaited;
+    if (line.kind != Kind::reply) continue;
+    line.origin = origin;
+    if (is_change && awaited > persisted_) line.awaits = awaited;
   }
   if (call->over) {
     say_of(*call, at, name_of(call->client) + " does not receive it: that connection is closed");
+  }
+}
+
+void TaskStory::tell_reply(core::Instant at, const core::Now& now, Call& call,
+                           const Result& result) {
+  if (follows_all_) {
+    say(at, "the broker replies to " + name_of(call.client) + ": " + phrase_of(result), Kind::reply,
+        call.client);
+  } else if (const Enqueued* enqueued = std::get_if<Enqueued>(&result)) {
+    see_enqueued(at, call, *enqueued);
+  } else if (const Leased* leased = std::get_if<Leased>(&result)) {
+    for (const LeasedTask& task : leased->tasks) see_leased(at, now, call, task);
+  } else if (const DeadLetters* letters = std::get_if<DeadLetters>(&result)) {
+    see_letters(at, call, *letters);
+  } else if (concerns(call)) {
+    say_of(call, at,
+           "the broker replies to " + name_of(call.client) + ": " + see_result(call, result),
+           Kind::reply);
   }
 }
 
@@ -365,7 +381,8 @@ void TaskStory::pass(core::Instant now) {
   now_ = now;
   if (!holder_ || holder_->asked_of_it > 0 || now < holder_->until) return;
   say(holder_->until,
-      name_of(holder_->client) + "'s lease on " + queue::name_of(task_) + " expires", Kind::timer);
+      name_of(holder_->client) + "'s lease on " + queue::name_of(task_) + " expires", Kind::timer,
+      holder_->client);
   holder_.reset();
 }
 
@@ -449,9 +466,9 @@ std::vector<TaskStory::Line> TaskStory::selected(bool with_details) const {
   });
   std::ranges::stable_sort(told, {}, &Line::at);
   if (!follows_all_) told.erase(told.begin(), std::ranges::find_if(told, is_own));
-  // One event can concern several calls, but each delivery counts.
+  // One event can concern several calls, but each reply counts.
   const auto repeats = std::ranges::unique(told, [](const Line& a, const Line& b) {
-    return time_of(a.at) == time_of(b.at) && a.words == b.words && !a.words.contains(" gets task ");
+    return time_of(a.at) == time_of(b.at) && a.words == b.words && a.kind != Kind::reply;
   });
   told.erase(repeats.begin(), repeats.end());
   return told;
@@ -459,55 +476,38 @@ std::vector<TaskStory::Line> TaskStory::selected(bool with_details) const {
 
 sim::Moment TaskStory::moment_of(const Line& line) {
   sim::Moment moment{line.at, line.words, line.kind};
-  if (line.kind != Kind::request && line.kind != Kind::reply) return moment;
+  if (line.kind != Kind::request && line.kind != Kind::reply) {
+    if (line.origin) moment.arrows = {{"n1", "n1", line.words, line.at, line.at, {*line.origin}}};
+    if (line.kind != Kind::heal)
+      moment.node = line.client == sim::ClientId{} ? "n1" : sim::id_of(line.client);
+    return moment;
+  }
   // The lanes show who speaks, so the label begins after "the broker replies to Ann: " or "Ann ".
   const std::string name = name_of(line.client);
   const std::size_t start = line.words.find(' ', line.words.find(name) + name.size()) + 1;
   moment.arrows = {{sim::id_of(line.client), "n1", line.words.substr(start), line.at}};
   if (line.kind == Kind::reply) std::swap(moment.arrows[0].from, moment.arrows[0].to);
+  if (line.origin) moment.arrows[0].origins = {*line.origin};
   return moment;
 }
 
-/// The cause is the last event, unless a crash undid a reply or the task never came back.
-void TaskStory::blame(const sim::Finding& finding, const std::vector<Line>& told,
-                      sim::Report& report) const {
-  const auto last = [&](const auto& matches) -> std::optional<std::size_t> {
-    const auto found = std::find_if(told.rbegin(), told.rend(), matches);
-    return found == told.rend() ? std::nullopt
-                                : std::optional<std::size_t>(told.rend() - found - 1);
-  };
-  const auto crash = last([](const Line& line) { return line.words == "the broker crashes"; });
-  const auto undone =
-      last([&](const Line& line) { return line.awaits && crash && &line < &told[*crash]; });
-  const bool is_overdue = finding.checker == "liveness" ||
-                          finding.what.contains(" never completed") ||
-                          finding.what.contains(" never retried");
-  if (is_overdue) report.miss_deadline(now_);
-  const auto end =
-      last([](const Line& line) { return line.when == If::always || line.when == If::same_bytes; });
-  if (finding.checker == "survives-restart" && undone) {
-    report.cause = undone;
-    report.cause_label = told[*undone].awaits == unwritten
-                             ? "replies without having written this change to disk"
-                             : "replies before the write is durable, and the crash undoes it";
-  } else if (is_overdue && end && told[*end].kind == Kind::timer) {
-    report.cause = end;
-    report.events[*end].kind = Kind::missing;
-    report.cause_label =
-        "the lease expires, but " + queue::name_of(task_) + " is never handed out again";
-  } else if (!is_overdue && !told.empty()) {
-    report.cause = told.size() - 1;
-  }
-}
-
 sim::Account TaskStory::explanation(const sim::Finding& finding) const {
-  const std::vector<Line> told = selected(true);
+  std::vector<Line> told = selected(true);
+  const auto crash = std::ranges::find(told.rbegin(), told.rend(), Kind::crash, &Line::kind);
+  const auto undone =
+      std::find_if(crash, told.rend(), [](const Line& line) { return line.awaits.has_value(); });
+  const bool shows_undone = finding.checker == "survives-restart" && undone != told.rend();
+  if (shows_undone) {
+    undone->words += undone->awaits == unwritten ? " (nothing was logged for this request)"
+                                                 : " (its write was not durable yet)";
+  }
   sim::Report report;
   report.names["n1"] = "Broker";
   std::ranges::transform(told, std::back_inserter(report.events), moment_of);
   report.subject = "The leases on " + queue::name_of(task_);
   for (const auto& [actor, state] : states_) report.state.push_back({actor, {state}});
-  blame(finding, told, report);
+  if (shows_undone) (report.events.rbegin() + (undone - told.rbegin()))->rank = 0;
+  report.mark(finding.evidence, now_, last_turn_);
   // The page draws a photo wherever it is named.
   const std::string task = queue::name_of(task_);
   const std::string photo(payloads_.size() == 1 ? payloads_.begin()->view() : "");

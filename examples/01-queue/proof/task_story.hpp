@@ -48,10 +48,14 @@ class TaskStory {
   void see_client_crash(core::Instant at, sim::ClientId client);
   void see_node_down(core::Instant at);
   void see_input(core::Instant at, const core::Input<Protocol>& input);
-  void see_write(core::Instant at, const core::Write<Protocol>& write);
-  void see_reply(core::Instant at, const core::Now& now, const core::Reply<Protocol>& reply);
+  void see_write(core::Instant at, const core::Write<Protocol>& write,
+                 const sim::Origin& origin = {});
+  void see_reply(core::Instant at, const core::Now& now, const core::Reply<Protocol>& reply,
+                 const sim::Origin& origin = {});
   void see_fault(core::Instant at, const sim::Line& line);
-  void see_heal(core::Instant at) { lines_.push_back({at, "the faults end", If::to_the_end}); }
+  void see_heal(core::Instant at) {
+    lines_.push_back({at, "the faults end", If::to_the_end, {}, Kind::heal});
+  }
   void see_finding(core::Instant at, const sim::Finding& finding);
 
   /// Its lines, by time. The error is a sentence: the broker never spoke of such a task.
@@ -81,9 +85,10 @@ class TaskStory {
     If when = If::always;
     std::vector<core::Bytes> payloads = {};
     Kind kind = Kind::note;
-    sim::ClientId client = {};  // at the other end of a request or a reply
+    sim::ClientId client = {};  // that it happens to, or at the other end of a reply
     /// Of a reply that reports a change: the write that it should have waited for, or `unwritten`.
     std::optional<core::WriteSeq> awaits = {};
+    std::optional<sim::Origin> origin = {};  // of a reply or a write
   };
 
   /// A call of a client. That it concerns the task may come out with its answer.
@@ -126,7 +131,7 @@ class TaskStory {
   static bool is_own(const Line& line);
   std::vector<Line> selected(bool with_details) const;
   static sim::Moment moment_of(const Line& line);
-  void blame(const sim::Finding& finding, const std::vector<Line>& told, sim::Report& report) const;
+  void tell_reply(core::Instant at, const core::Now& now, Call& call, const Result& result);
   static std::string name_of(sim::ClientId client) { return sim::client_name(client); }
   Call* find(core::SessionId session, core::RequestId request);
   void say_of_client(core::Instant at, sim::ClientId client, const std::string& what);
@@ -147,7 +152,8 @@ class TaskStory {
   bool names_leases_;
   TaskId task_;
   std::vector<Line> lines_;
-  std::set<TaskId> known_;          // of which the broker spoke
+  std::vector<sim::Moment> last_turn_;  // an event for each of its replies
+  std::set<TaskId> known_;              // of which the broker spoke
   std::set<core::Bytes> payloads_;  // with which the task was enqueued: one, unless ids come again
   std::set<core::Bytes> logged_;    // with which the broker logged it, acknowledged or not
   std::set<core::Bytes> sent_;      // by anybody
@@ -208,12 +214,16 @@ class TaskTeller : public sim::Observer<C, Client> {
                const core::Input<Protocol>& input, const core::Ready<Protocol>& ready,
                typename Base::Cores) override {
     story_.see_input(at, input);
-    for (; writes_seen_ < ready.writes.size(); ++writes_seen_) {
-      story_.see_write(at, ready.writes[writes_seen_]);
-    }
-    for (; replies_seen_ < ready.replies.size(); ++replies_seen_) {
-      story_.see_reply(at, now, ready.replies[replies_seen_]);
-    }
+    const auto see_write = [&](const auto& write) {
+      story_.see_write(at, write, outputs_.origin());
+    };
+    const auto see_reply = [&](const auto& reply) {
+      story_.see_reply(at, now, reply, outputs_.origin());
+    };
+    outputs_.each(sim::OutputKind::write, ready.writes, see_write, writes_seen_);
+    outputs_.each(sim::OutputKind::reply, ready.replies, see_reply, replies_seen_);
+    writes_seen_ = ready.writes.size();
+    replies_seen_ = ready.replies.size();
   }
   void on_ready(core::Instant, core::NodeId, const core::Ready<Protocol>&,
                 typename Base::Cores) override {
@@ -228,6 +238,7 @@ class TaskTeller : public sim::Observer<C, Client> {
 
  private:
   TaskStory story_;
+  sim::Outputs outputs_;
   std::size_t writes_seen_ = 0;  // of this turn
   std::size_t replies_seen_ = 0;
 };

@@ -336,22 +336,20 @@ Lines explanation_of(Told& run, const sim::Finding& finding = {}) {
   return lines;
 }
 
-constexpr const char* mark = "^ goes wrong here";
+constexpr const char* mark = "^ noticed here";
 
-TEST(TaskStory, BlamesALeaseAfterWhichTheTaskNeverComesBack) {
+TEST(TaskStory, MarksTheDeadlineIfATaskNeverComesBack) {
   Told run;
   run.begin();
   run.story().see_heal(at(6s));
   run.story().see_input(at(66s), core::Timeout{});
-  const Lines lines = explanation_of(run, {"no-task-lost", "task 7 was never completed"});
+  const Lines lines = explanation_of(run, {"no-task-lost", "", 7, {.is_overdue = true}});
   EXPECT_EQ(Lines(lines.begin() + 3, lines.end()),
-            (Lines{"5.000s  Ann's lease on task 7 expires",
-                   "^ goes wrong here: the lease expires, but task 7 is never handed out again",
-                   "6.000s  the faults end",
-                   "66.000s  the deadline passed, 60 s after the faults ended"}));
+            (Lines{"5.000s  Ann's lease on task 7 expires", "6.000s  the faults end",
+                   "66.000s  the deadline passed, 60 s after the faults ended", mark}));
 }
 
-TEST(TaskStory, BlamesAReplyThatACrashUndidRatherThanTheRetry) {
+TEST(TaskStory, SaysThatAReplyCameBeforeItsWriteWasDurable) {
   Told run;
   const auto request = run.asks(1s, pat, Told::enqueue("letter"));
   run.reaches(1s, pat, request);
@@ -360,8 +358,9 @@ TEST(TaskStory, BlamesAReplyThatACrashUndidRatherThanTheRetry) {
   run.story().see_node_down(at(2s));
   run.asked(3s, pat, Told::enqueue("letter"), Enqueued{{seven}});
   const Lines lines = explanation_of(run, {"survives-restart", ""});
-  EXPECT_EQ(lines.at(2), "1.000s  the broker replies to Pat: stored as task 7");
-  EXPECT_TRUE(lines.at(3).contains("replies before the write is durable")) << lines.at(3);
+  EXPECT_EQ(lines.at(2),
+            "1.000s  the broker replies to Pat: stored as task 7 (its write was not durable yet)");
+  EXPECT_EQ(lines.back(), mark);
 }
 
 TEST(TaskStory, AnExplanationAddsTheTasksRecordsAndTheLatestSnapshot) {
@@ -457,8 +456,7 @@ TEST_F(StoryOfARun, FitsIntoAHundredColumnsInOrder) {
 }
 
 TEST_F(StoryOfARun, AnExplanationFollowsTheTaskThatTheViolationNames) {
-  const sim::Account account = program_.narrate(
-      *program_.draw_plan(0, {}), {"invariants", "node 1: task 2 has max_attempts=0"});
+  const sim::Account account = program_.narrate(*program_.draw_plan(0, {}), {"invariants", "", 2});
   ASSERT_FALSE(account.events.empty());
   EXPECT_TRUE(account.events.front().text.contains(" enqueues task 2 "));
   EXPECT_TRUE(account.rule.contains("check_invariants")) << account.rule;

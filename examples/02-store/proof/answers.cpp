@@ -76,13 +76,14 @@ Wrong Answers::see_value(const std::string& key, const Version& version,
                          const std::optional<core::Bytes>& value) {
   const auto [known, is_new] = values_.try_emplace({key, version}, value);
   const auto name = [&] { return label(key, version); };
-  if (known->second != value) return name() + " was returned with two different values";
+  if (known->second != value)
+    return Problem{name() + " was returned with two different values", key};
   const auto wrote_it = [&](const Call& call) {
     const Put* put = std::get_if<Put>(&call.command);
     return put != nullptr && put->key == key && put->value == value;
   };
   if (!is_new || !value || std::ranges::any_of(std::views::reverse(calls_), wrote_it)) return {};
-  return name() + " has a value that no client wrote";
+  return Problem{name() + " has a value that no client wrote", key};
 }
 
 Wrong Answers::outcome(sim::ClientId client, const Learned& learned) {
@@ -93,8 +94,9 @@ Wrong Answers::outcome(sim::ClientId client, const Learned& learned) {
   if (!version) return {};
   Version& newest = known[key];
   if (*version < newest) {
-    return sim::client_name(client) + " had seen " + label(key, newest) +
-           ", and then got the older " + version_label(*version);
+    return Problem{sim::client_name(client) + " had seen " + label(key, newest) +
+                       ", and then got the older " + version_label(*version),
+                   key};
   }
   newest = *version;
   return {};
@@ -123,9 +125,10 @@ Wrong Answers::not_linearizable() const {
   const check::Result result = check::check_linearizable<check::Register>(history());
   if (result.verdict == check::Verdict::linearizable) return {};
   if (result.verdict == check::Verdict::undecided) {
-    return "the history of " + result.key + " is too complex to check";
+    return Problem{"the history of " + result.key + " is too complex to check", result.key};
   }
-  return "no order of the requests for " + result.key + " explains their replies";
+  return Problem{"no order of the requests for " + result.key + " explains their replies",
+                 result.key};
 }
 
 void Answers::add_to(core::Digest& digest) const {

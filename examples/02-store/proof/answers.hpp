@@ -13,12 +13,13 @@
 #include "check/register.hpp"
 #include "client.hpp"
 #include "core/digest.hpp"
+#include "rule.hpp"
 #include "sim/system.hpp"
 
 namespace store {
 
-/// A sentence about what is wrong; empty when nothing is.
-using Wrong = std::optional<std::string>;
+/// What is wrong; empty when nothing is.
+using Wrong = std::optional<Problem>;
 
 /// That an answer is about; none: it is a refusal, or nobody knows.
 std::optional<Version> version_in(const Result& result);

@@ -34,8 +34,7 @@ bool Disks::is_restored(core::NodeId node, const core::Recovered<Protocol>& reco
 }
 
 /// A lost disk counts with what it had, because its earlier acknowledgements were valid.
-std::optional<std::string> Disks::start(core::NodeId node,
-                                        const core::Recovered<Protocol>& recovered) {
+std::optional<Problem> Disks::start(core::NodeId node, const core::Recovered<Protocol>& recovered) {
   const bool is_replaced = recovered.last_control.value == 0 || is_restored(node, recovered);
   Disk& disk = disks_[node];
   const Disk before = std::exchange(disk, {});
@@ -45,8 +44,9 @@ std::optional<std::string> Disks::start(core::NodeId node,
   disk.has_just_started = true;
   for (const Record& record : records_in(recovered)) take(disk, record);
   if (is_replaced || disk.is_lost) return {};
-  if (const Entry* lost = newer_in(before, node)) return label(lost->key, lost->version);
-  if (before.epoch > disk.epoch) return epoch_label(before.epoch);
+  if (const Entry* lost = newer_in(before, node))
+    return Problem{label(lost->key, lost->version), lost->key};
+  if (before.epoch > disk.epoch) return Problem{epoch_label(before.epoch)};
   return {};
 }
 
@@ -106,14 +106,16 @@ std::uint64_t Disks::founded() const {
 }
 
 /// Compares each node with the next, in a circle.
-std::optional<std::string> Disks::difference(std::span<const core::NodeId> nodes) const {
+std::optional<Problem> Disks::difference(std::span<const core::NodeId> nodes) const {
   for (std::size_t i = 0; i < nodes.size(); ++i) {
     const core::NodeId next = nodes[(i + 1) % nodes.size()];
     const Entry* newer = newer_in(disks_.at(nodes[i]), next);
     if (newer == nullptr || is_lost(nodes[i]) || is_lost(next)) continue;
     const Version older = entry(next, newer->key).version;
-    return label(nodes[i]) + " has " + label(newer->key, newer->version) + ", but " + label(next) +
-           (older == Version{} ? " lacks that key" : " has version " + to_text(older));
+    return Problem{label(nodes[i]) + " has " + label(newer->key, newer->version) + ", but " +
+                       label(next) +
+                       (older == Version{} ? " lacks that key" : " has version " + to_text(older)),
+                   newer->key};
   }
   return {};
 }

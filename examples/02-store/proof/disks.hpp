@@ -12,6 +12,7 @@
 #include "core/contract.hpp"
 #include "core/digest.hpp"
 #include "messages.hpp"
+#include "rule.hpp"
 
 namespace store {
 
@@ -27,7 +28,7 @@ class Disks {
   /// Whether a node that is about to start has an older log than before.
   bool is_restored(core::NodeId node, const core::Recovered<Protocol>& recovered) const;
   /// Says what the node had persisted and has not recovered, unless its disk was replaced.
-  std::optional<std::string> start(core::NodeId node, const core::Recovered<Protocol>& recovered);
+  std::optional<Problem> start(core::NodeId node, const core::Recovered<Protocol>& recovered);
   /// Returns whether the node has just started with --new-cluster, which readmits all lost disks.
   bool on_output(core::NodeId node, const core::Ready<Protocol>& ready);
   /// Returns the records that have become durable.
@@ -48,7 +49,7 @@ class Disks {
   std::uint64_t founded() const;
 
   /// A key of which these nodes have different versions, in a sentence.
-  std::optional<std::string> difference(std::span<const core::NodeId> nodes) const;
+  std::optional<Problem> difference(std::span<const core::NodeId> nodes) const;
 
   void add_to(core::Digest& digest) const;
 

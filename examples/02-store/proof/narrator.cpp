@@ -16,12 +16,6 @@ namespace {
 
 using Kind = sim::Moment::Kind;
 
-constexpr const char* stale_epoch_mark = ", which is lower than the earlier ";
-
-bool breaks(const std::string& violation, Rule rule) {
-  return violation.starts_with(violation_of(rule, ""));
-}
-
 std::string request_label(const Query& query) {
   std::string text = (query.writes ? "delete " : "get ") + query.key;
   if (query.value) text = "put " + query.key + " = " + value_label(query.value);
@@ -52,11 +46,10 @@ std::string arrow_label(const Message& message) {
 
 // ---- Collecting events --------------------------------------------------------------------------
 
-void Narrator::note(core::Instant at, const std::string& sentence) {
-  const bool is_title = sentence.starts_with("scenario: ");
-  events_.push_back({at, {}, sentence, {}, is_title ? Kind::note : Kind::fault});
+void Narrator::note(const sim::Moment& note) {
+  events_.push_back({note.at, {}, note.text, {}, note.kind, {}, note.node});
   for (auto& [node, belief] : beliefs_) {
-    if (sentence == label(node) + " crashed") belief.is_down = true;
+    if (note.kind == Kind::crash && note.node == sim::id_of(node)) belief.is_down = true;
   }
 }
 
@@ -75,13 +68,17 @@ void Narrator::on_input(core::Instant at, core::NodeId node, const core::Input<P
   if (const auto* start = std::get_if<core::Start<Protocol>>(&input)) {
     disks_.start(node, start->recovered);
     compared_[node].clear();
-    if (!beliefs_.insert_or_assign(node, Belief{}).second) add(node, "restarted");
+    unsynced_[node].clear();
+    if (beliefs_.insert_or_assign(node, Belief{}).second) return;
+    add(node, "restarted");
+    events_.back().kind = Kind::start;
   } else if (const auto* persisted = std::get_if<core::Persisted>(&input)) {
     for (const Record& record : disks_.persisted(node, *persisted)) on_durable(node, record);
   } else if (const auto* request = std::get_if<core::Request<Protocol>>(&input)) {
     const Query query = query_of(request->command);
     requests_[{request->session, request->request}] = query;
     add(node, "received " + request_label(query), query.key);
+    events_.back().request = {request->session, request->request};
     draw(Kind::request,
          {sim::id_of(clients_[request->session]), sim::id_of(node), request_label(query), at});
   } else if (const auto* received = std::get_if<core::Receive<Protocol>>(&input)) {
@@ -90,9 +87,14 @@ void Narrator::on_input(core::Instant at, core::NodeId node, const core::Input<P
 }
 
 void Narrator::on_durable(core::NodeId node, const Record& record) {
+  const sim::Origin write = unsynced_[node].front();
+  unsynced_[node].pop_front();
   if (std::holds_alternative<Founding>(record)) add(node, "recorded the cluster's disks");
   const Entry* entry = std::get_if<Entry>(&record);
-  if (entry != nullptr) add(node, "stored " + entry_label(*entry), entry->key);
+  if (entry == nullptr) return;
+  const std::string sentence = "stored " + entry_label(*entry);
+  add(node, sentence, entry->key);
+  draw(Kind::note, {sim::id_of(node), sim::id_of(node), sentence, now_, now_, {write}});
 }
 
 /// Messages are described when they are sent. Only late and duplicate ones are described again.
@@ -123,16 +125,24 @@ void Narrator::on_receive(core::NodeId node, core::NodeId from, const Message& m
 void Narrator::on_output(core::Instant at, core::NodeId node, const core::Ready<Protocol>& ready) {
   now_ = at;
   if (disks_.on_output(node, ready)) add(node, "dropped the cluster ID, as --new-cluster does");
-  for (const auto& write : ready.writes) {
+  last_turn_.clear();
+  outputs_.each(sim::OutputKind::write, ready.writes, [&](const core::Write<Protocol>& write) {
     if (write.kind == core::WriteKind::commit) add(node, "replaced the log with a snapshot");
-  }
-  for (const auto& sent : ready.messages) {
+    if (write.lane != core::Lane::control) return;
+    unsynced_[node].insert(unsynced_[node].end(), write.records.size(), outputs_.origin());
+  });
+  outputs_.each(sim::OutputKind::message, ready.messages, [&](const core::Send<Protocol>& sent) {
     const std::size_t before = events_.size();
     on_send(node, sent.to, sent.message);
-    if (events_.size() == before || std::holds_alternative<Heartbeat>(sent.message)) continue;
-    draw(Kind::message, {sim::id_of(node), sim::id_of(sent.to), arrow_label(sent.message), at, {}});
-  }
-  for (const auto& reply : ready.replies) on_reply(node, reply);
+    sim::Arrow arrow{sim::id_of(node),   sim::id_of(sent.to), arrow_label(sent.message), at, {},
+                     {outputs_.origin()}};
+    const auto* heartbeat = std::get_if<Heartbeat>(&sent.message);
+    if (events_.size() > before && heartbeat == nullptr) return draw(Kind::message, arrow);
+    if (heartbeat != nullptr) arrow.label = "heartbeat in " + epoch_label(heartbeat->epoch);
+    last_turn_.push_back({at, label(node) + " sent: " + arrow.label, Kind::message, {arrow}});
+  });
+  outputs_.each(sim::OutputKind::reply, ready.replies,
+                [&](const auto& reply) { on_reply(node, reply); });
 }
 
 void Narrator::on_send(core::NodeId node, core::NodeId to, const Message& message) {
@@ -142,6 +152,7 @@ void Narrator::on_send(core::NodeId node, core::NodeId to, const Message& messag
     add(node, "asked for votes in " + epoch_label(stand->epoch));
   } else if (const auto* vote = std::get_if<Promised>(&message)) {
     add(node, "voted for " + label(to) + " in " + epoch_label(vote->epoch));
+    events_.back().needs_receipt = true;
   } else if (const auto* replicate = std::get_if<Replicate>(&message)) {
     const Entry& entry = replicate->entry;
     keys_[{node, replicate->number}] = entry.key;
@@ -162,6 +173,7 @@ void Narrator::on_send(core::NodeId node, core::NodeId to, const Message& messag
     const auto key = keys_.find({to, has->number});
     if (key == keys_.end()) return;
     add(node, "reported " + label(key->second, has->version) + " to " + label(to), key->second);
+    events_.back().needs_receipt = true;
   }
 }
 
@@ -174,8 +186,10 @@ void Narrator::on_heartbeat(core::NodeId node, const Heartbeat& heartbeat) {
   const bool led = before.leader == node;
   if (heartbeat.leader == node && (!led || before.epoch != heartbeat.epoch)) {
     const bool is_stale = heartbeat.epoch < highest_led_;
-    add(node, "began to lead in " + epoch_label(heartbeat.epoch) +
-                  (is_stale ? stale_epoch_mark + epoch_label(highest_led_) : ""));
+    add(node,
+        "began to lead in " + epoch_label(heartbeat.epoch) +
+            (is_stale ? ", which is lower than the earlier " + epoch_label(highest_led_) : ""));
+    events_.back().is_notable = is_stale;
     highest_led_ = std::max(highest_led_, heartbeat.epoch);
   } else if (led && heartbeat.leader != node) {
     add(node, "stepped down");
@@ -189,9 +203,8 @@ void Narrator::on_reply(core::NodeId node, const core::Reply<Protocol>& reply) {
   const auto version = version_in(reply.result);
   std::string sentence = "replied that the outcome of a write to " + query.key + " is unknown";
   if (const auto* refused = std::get_if<Refused>(&reply.result)) {
-    const std::string received = "received " + request_label(query);
-    const auto event =
-        std::ranges::find(events_.rbegin(), events_.rend(), received, &Event::sentence);
+    const auto event = std::ranges::find(events_.rbegin(), events_.rend(),
+                                         std::optional(request->first), &Event::request);
     if (event != events_.rend()) events_.erase(std::next(event).base());
     sentence = std::string("rejected a ") + (query.writes ? "write" : "read") + " of " + query.key +
                ": " + std::string(wire::name_of(refused->reason));
@@ -202,31 +215,29 @@ void Narrator::on_reply(core::NodeId node, const core::Reply<Protocol>& reply) {
   } else if (version) {
     sentence = "acknowledged " + label(query.key, *version);
   }
-  if (version) replied_version_ = *version;
   add(node, sentence, query.key);
-  draw(Kind::reply, {sim::id_of(node), sim::id_of(clients_[reply.session]), sentence, now_});
+  draw(Kind::reply, {sim::id_of(node),
+                     sim::id_of(clients_[reply.session]),
+                     sentence,
+                     now_,
+                     now_,
+                     {outputs_.origin()}});
+  events_.back().replied = version;
+  replies_[reply.session] = outputs_.current();
 }
 
 // ---- The account --------------------------------------------------------------------------------
 
-/// Empty if the violation is not about one key.
-std::string Narrator::key_named_in(const std::string& violation) const {
-  std::string words = violation + " ";
-  std::ranges::replace(words, ',', ' ');
-  for (const auto& [id, query] : requests_) {
-    if (words.contains(" " + query.key + " ")) return query.key;
-  }
-  return {};
-}
-
 /// Joins equal sentences that are close together, which folds retries and what several nodes did.
-/// The last sentence keeps its place, because it usually is the violation.
-std::vector<sim::Moment> Narrator::moments(const std::string& key) const {
+/// The rejected output and the last sentence keep their places.
+std::vector<sim::Moment> Narrator::moments(const sim::Evidence& evidence) const {
+  const std::string& key = evidence.key;
   constexpr std::size_t nearby = 4;
   std::vector<Event> joined;
   std::vector<Event> events = events_;
   for (Event& event : events) {
-    if (event.sentence.starts_with("voted for") || event.sentence.starts_with("reported version")) {
+    const bool is_rejected = sim::shows(event.arrows, evidence.rejected);
+    if (event.needs_receipt && !is_rejected) {
       event.sentence += event.arrows.front().arrived ? " (received)" : " (not received)";
     }
     if (!key.empty() && !event.key.empty() && event.key != key) continue;
@@ -234,9 +245,10 @@ std::vector<sim::Moment> Narrator::moments(const std::string& key) const {
     for (std::size_t back = 1; back <= std::min(nearby, joined.size()); ++back) {
       Event& earlier = joined[joined.size() - back];
       if (earlier.nodes.empty()) break;
+      if (sim::shows(earlier.arrows, evidence.rejected) && earlier.nodes != event.nodes) break;
       if (earlier.sentence == event.sentence) same = &earlier;
     }
-    if (same == nullptr || (&event == &events.back() && same != &joined.back())) {
+    if (same == nullptr || is_rejected || (&event == &events.back() && same != &joined.back())) {
       joined.push_back(event);
       continue;
     }
@@ -247,7 +259,7 @@ std::vector<sim::Moment> Narrator::moments(const std::string& key) const {
       });
       if (old == same->arrows.end()) {
         same->arrows.push_back(arrow);
-      } else if (!old->arrived) {
+      } else if (!old->arrived && !old->shows(evidence.rejected)) {
         *old = arrow;
       }
     }
@@ -256,7 +268,9 @@ std::vector<sim::Moment> Narrator::moments(const std::string& key) const {
   for (Event& event : joined) {
     std::ranges::stable_sort(event.nodes);
     const std::string subject = event.nodes.empty() ? "" : sim::node_list(event.nodes) + " ";
-    all.push_back({event.at, subject + event.sentence, event.kind, event.arrows});
+    all.push_back({event.at, subject + event.sentence, event.kind, event.arrows,
+                   event.nodes.size() == 1 ? sim::id_of(event.nodes[0]) : event.lane});
+    all.back().is_blamed = event.is_notable;
   }
   return all;
 }
@@ -287,39 +301,34 @@ void Narrator::add_state(const std::string& key, bool is_about_convergence,
   }
 }
 
-/// Marks the cause where it is not simply the last event of the node that the violation names.
-void Narrator::blame(const std::string& violation, const std::string& key,
-                     sim::Report& report) const {
-  if (breaks(violation, Rule::convergence) || breaks(violation, Rule::write_availability)) {
-    report.miss_deadline(now_);
-  } else if (violation.contains(" got no reply; ")) {
-    report.add_missing(now_, "the client gets no reply");
-  } else if (violation.starts_with("no node acts as the leader")) {
-    report.add_missing(now_, "no node becomes the leader");
-  } else if (breaks(violation, Rule::write_quorum) || breaks(violation, Rule::read_repair)) {
-    std::vector<core::NodeId> behind;
-    for (const auto& [node, belief] : beliefs_) {
-      if (disks_.entry(node, key).version < replied_version_) behind.push_back(node);
-    }
-    report.cause_label =
-        version_label(replied_version_) + " is not on the disk of " + sim::node_list(behind);
-  } else if (breaks(violation, Rule::real_time_order)) {
-    for (std::size_t i = 0; i < report.events.size(); ++i) {
-      if (!report.events[i].text.contains(stale_epoch_mark)) continue;
-      report.cause = i;
-      report.cause_label = "its writes get lower versions than the writes before them";
-    }
+std::string Narrator::disks_behind(sim::OutputId reply) const {
+  const auto event = std::ranges::find_if(
+      events_, [&](const Event& one) { return sim::shows(one.arrows, reply); });
+  if (event == events_.end() || !event->replied) return "";
+  const Version version = *event->replied;
+  std::vector<core::NodeId> behind;
+  for (const auto& [node, belief] : beliefs_) {
+    if (disks_.entry(node, event->key).version < version) behind.push_back(node);
   }
+  return version_label(version) + " is not on the disk of " + sim::node_list(behind);
 }
 
 sim::Account Narrator::account(const sim::Finding& finding) const {
-  const std::string key = key_named_in(finding.what);
+  sim::Evidence evidence = finding.evidence;
+  for (const Event& event : events_) {
+    if (evidence.key.empty() && event.kind == Kind::reply &&
+        sim::shows(event.arrows, evidence.rejected))
+      evidence.key = event.key;
+  }
   sim::Report report;
-  report.events = moments(key);
-  add_state(key, breaks(finding.what, Rule::convergence), report);
-  blame(finding.what, key, report);
+  report.events = moments(evidence);
+  add_state(evidence.key, breaks(finding, Rule::convergence), report);
+  report.mark(evidence, now_, last_turn_);
+  if (breaks(finding, Rule::write_quorum) || breaks(finding, Rule::read_repair)) {
+    report.cause_label = disks_behind(evidence.rejected);
+  }
   sim::Account account = report.account(finding, now_);
-  sim::cite_rule(rule_texts(), finding, account);
+  sim::cite_rule(rule_texts(), evidence.rule, account);
   return account;
 }
 

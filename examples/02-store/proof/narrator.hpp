@@ -2,6 +2,7 @@
 // history of the affected key in sentences, and then a table of its replicas.
 #pragma once
 
+#include <deque>
 #include <map>
 #include <optional>
 #include <set>
@@ -27,7 +28,9 @@ class Narrator {
   void on_input(core::Instant at, core::NodeId node, const core::Input<Protocol>& input);
   void on_output(core::Instant at, core::NodeId node, const core::Ready<Protocol>& ready);
   /// A fault, or a step of a script.
-  void note(core::Instant at, const std::string& sentence);
+  void note(const sim::Moment& note);
+  /// The latest reply on that session.
+  sim::OutputId reply_to(core::SessionId session) { return replies_[session]; }
 
   sim::Account account(const sim::Finding& finding) const;
 
@@ -39,6 +42,11 @@ class Narrator {
     std::string key;  // empty if it concerns all keys
     sim::Moment::Kind kind = sim::Moment::Kind::note;
     std::vector<sim::Arrow> arrows = {};
+    std::string lane = {};       // of a note
+    bool needs_receipt = false;  // a vote or an acknowledgment, which counts only if it arrives
+    bool is_notable = false;
+    std::optional<Version> replied = {};
+    std::optional<std::pair<core::SessionId, core::RequestId>> request = {};  // that it receives
   };
 
   /// From a node's last heartbeat.
@@ -60,14 +68,16 @@ class Narrator {
   void on_send(core::NodeId node, core::NodeId to, const Message& message);
   void on_heartbeat(core::NodeId node, const Heartbeat& heartbeat);
   void on_reply(core::NodeId node, const core::Reply<Protocol>& reply);
-  std::string key_named_in(const std::string& violation) const;
-  std::vector<sim::Moment> moments(const std::string& key) const;
+  std::vector<sim::Moment> moments(const sim::Evidence& evidence) const;
   void add_state(const std::string& key, bool is_about_convergence, sim::Report& report) const;
-  void blame(const std::string& violation, const std::string& key, sim::Report& report) const;
+  std::string disks_behind(sim::OutputId reply) const;
 
   core::Instant now_;
   Epoch highest_led_ = 0;
-  Version replied_version_;  // in the latest reply that had a version
+  sim::Outputs outputs_;
+  std::vector<sim::Moment> last_turn_;                        // an event for each of its messages
+  std::map<core::NodeId, std::deque<sim::Origin>> unsynced_;  // the write of each record
+  std::map<core::SessionId, sim::OutputId> replies_;
   std::vector<Event> events_;
   Disks disks_{true};
   std::map<core::SessionId, sim::ClientId> clients_;

@@ -32,13 +32,14 @@ void FreshWork::on_client_crash(sim::ClientId client) {
   std::erase_if(attempts_, [&](const auto& attempt) { return attempt.first.first == client; });
 }
 
-std::optional<std::string> FreshWork::unserved() const {
+Wrong FreshWork::unserved() const {
   if (attempts_.empty()) return {};
   const auto& [id, attempt] = *attempts_.begin();
   const std::optional<Result>& result = attempt.last_result;
-  return "long after the faults ended, " + sim::client_name(id.first) + "'s " +
-         label(query_of(attempt.command)) + " still had " +
-         (result ? "the result \"" + outcome_label(*result) + '"' : "no result");
+  return Problem{"long after the faults ended, " + sim::client_name(id.first) + "'s " +
+                     label(query_of(attempt.command)) + " still had " +
+                     (result ? "the result \"" + outcome_label(*result) + '"' : "no result"),
+                 query_of(attempt.command).key};
 }
 
 void FreshWork::add_to(core::Digest& digest) const {
@@ -73,11 +74,11 @@ void Promises::check_limits(const Learned& learned) {
                         (learned.result == Result(Refused{Refusal::invalid}) && !is_invalid) ||
                         (learned.result == Result(Refused{Refusal::too_large}) && !is_too_large);
   if (!is_wrong) return;
-  report(Rule::validity, "a request with a key of " + std::to_string(query.key.size()) +
-                             " bytes and a value of " + std::to_string(bytes) + " was " +
-                             (is_served(learned.result) ? "served" : "rejected for its size") +
-                             "; the limits are " + std::to_string(limits_->max_key_bytes) +
-                             " and " + std::to_string(limits_->max_value_bytes));
+  report(Rule::validity, Problem{"a request with a key of " + std::to_string(query.key.size()) +
+                                 " bytes and a value of " + std::to_string(bytes) + " was " +
+                                 (is_served(learned.result) ? "served" : "rejected for its size") +
+                                 "; the limits are " + std::to_string(limits_->max_key_bytes) +
+                                 " and " + std::to_string(limits_->max_value_bytes)});
 }
 
 void Promises::on_client_crash(sim::ClientId client) {
@@ -110,27 +111,33 @@ void Promises::on_ready(core::NodeId node, const core::Ready<Protocol>& ready) {
 
 // ---- The verdict --------------------------------------------------------------------------------
 
-void Promises::report(Rule rule, const std::optional<std::string>& what) {
-  if (what) broken(guarantee_of(rule), violation_of(rule, *what));
+void Promises::report(Rule rule, const Wrong& wrong, const sim::Evidence& evidence) {
+  if (wrong) broken(guarantee_of(rule), finding_of(rule, *wrong, evidence));
 }
 
 void Promises::report_violations() {
-  for (const auto& [rule, what] : rules_.take_violations()) report(rule, what);
+  for (const auto& [rule, problem, rejected] : rules_.take_violations())
+    report(rule, problem, {.rejected = rejected});
 }
 
 std::optional<std::string> Promises::unserved() const {
+  return unfinished().transform([](const Problem& problem) { return problem.what; });
+}
+
+Wrong Promises::unfinished() const {
   if (!is_judged(Guarantee::copies_agree)) return {};  // then a run waits for nobody
   if (auto work = fresh_.unserved()) return work;
   return rules_.disks().difference(healed_);
 }
 
 void Promises::on_overdue() {
-  report(fresh_.unserved() ? Rule::write_availability : Rule::convergence, unserved());
+  report(fresh_.unserved() ? Rule::write_availability : Rule::convergence, unfinished());
 }
 
 void Promises::at_end() {
   if (!is_judged(Guarantee::linearizable)) return;
-  report(Rule::linearizable_reads, answers_.not_linearizable());
+  report(Rule::linearizable_reads, answers_.not_linearizable(),
+         {.observed = "the clients' history is checked"});
 }
 
 std::vector<sim::Tally> Promises::tallies() const {

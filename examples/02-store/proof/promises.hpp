@@ -49,8 +49,8 @@ class FreshWork {
   void on_outcome(sim::ClientId client, const Learned& learned);
   void on_client_crash(sim::ClientId client);
 
-  /// The sentence for a violation of Rule::write_availability, if any work is left.
-  std::optional<std::string> unserved() const;
+  /// A violation of Rule::write_availability, if any work is left.
+  Wrong unserved() const;
   void add_to(core::Digest& digest) const;
 
  private:
@@ -94,7 +94,8 @@ class Promises final : public sim::Promises<Protocol, ClientProtocol, Guarantee,
   void add_to(core::Digest& digest) const override;
 
  private:
-  void report(Rule rule, const std::optional<std::string>& what);
+  void report(Rule rule, const Wrong& wrong, const sim::Evidence& evidence = {});
+  Wrong unfinished() const;
   void report_violations();
   void check_limits(const Learned& learned);
 

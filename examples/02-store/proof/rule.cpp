@@ -82,8 +82,15 @@ static_assert(texts.size() == std::to_underlying(Rule::convergence) + 1);
 
 std::span<const sim::RuleText> rule_texts() { return texts; }
 
-std::string violation_of(Rule rule, const std::string& sentence) {
-  return std::string(texts.at(std::to_underlying(rule)).name) + ": " + sentence;
+sim::Finding finding_of(Rule rule, const Problem& problem, sim::Evidence evidence) {
+  evidence.key = problem.key;
+  evidence.is_overdue = rule == Rule::write_availability || rule == Rule::convergence;
+  return sim::finding_under(rule_texts()[std::to_underlying(rule)], problem.what,
+                            std::move(evidence));
+}
+
+bool breaks(const sim::Finding& finding, Rule rule) {
+  return finding.evidence.rule == rule_texts()[std::to_underlying(rule)].name;
 }
 
 std::string label(core::NodeId node) { return "node " + std::to_string(node.value); }

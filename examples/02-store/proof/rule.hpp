@@ -43,8 +43,15 @@ enum class Rule : std::uint8_t {
 /// In the order of Rule.
 std::span<const sim::RuleText> rule_texts();
 
-/// "RULE NAME: sentence".
-std::string violation_of(Rule rule, const std::string& sentence);
+/// What is wrong, and the key that it concerns, if there is one.
+struct Problem {
+  std::string what;
+  std::string key = {};
+};
+
+/// The caller fills in its checker.
+sim::Finding finding_of(Rule rule, const Problem& problem, sim::Evidence evidence = {});
+bool breaks(const sim::Finding& finding, Rule rule);
 
 std::string label(core::NodeId node);                               // "node 1"
 std::string label(Level level);                                     // "quorum"

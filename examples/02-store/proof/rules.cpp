@@ -30,12 +30,14 @@ void Rules::on_input(core::NodeId node, const core::Input<Protocol>& input) {
 
 void Rules::on_output(core::NodeId node, const core::Ready<Protocol>& ready) {
   if (disks_.on_output(node, ready)) is_rebootstrapping_ = true;
-  for (const core::Write<Protocol>& write : ready.writes) {
-    if (write.lane != core::Lane::control) continue;
+  outputs_.each(sim::OutputKind::write, ready.writes, [&](const core::Write<Protocol>& write) {
+    if (write.lane != core::Lane::control) return;
     for (const Record& record : write.records) on_write(node, record);
-  }
-  for (const core::Send<Protocol>& sent : ready.messages) on_send(node, sent.to, sent.message);
-  for (const core::Reply<Protocol>& reply : ready.replies) on_reply(node, reply);
+  });
+  outputs_.each(sim::OutputKind::message, ready.messages,
+                [&](const auto& sent) { on_send(node, sent.to, sent.message); });
+  outputs_.each(sim::OutputKind::reply, ready.replies,
+                [&](const auto& reply) { on_reply(node, reply); });
 }
 
 void Rules::forget_history() {
@@ -49,6 +51,7 @@ void Rules::forget_history() {
 // ---- Values -------------------------------------------------------------------------------------
 
 void Rules::on_start(core::NodeId node, const core::Recovered<Protocol>& recovered) {
+  unsynced_[node].clear();
   if (disks_.is_restored(node, recovered)) {
     voted_.erase(node);
     clusters_.clear();
@@ -56,7 +59,8 @@ void Rules::on_start(core::NodeId node, const core::Recovered<Protocol>& recover
     std::erase_if(exchanges_, [&](const auto& one) { return std::get<1>(one.first) == node; });
   }
   if (const auto lost = disks_.start(node, recovered)) {
-    report(Rule::durability, label(node) + " restarted without " + *lost + ", which it had stored");
+    report(Rule::durability,
+           label(node) + " restarted without " + lost->what + ", which it had stored", lost->key);
   }
   if (recovered.last_control.value == 0) voted_.erase(node);  // a new disk
   const std::vector<Record> records = records_in(recovered);
@@ -67,6 +71,7 @@ void Rules::on_start(core::NodeId node, const core::Recovered<Protocol>& recover
 }
 
 void Rules::on_write(core::NodeId node, const Record& record) {
+  unsynced_[node].push_back(outputs_.current());
   if (const auto* entry = std::get_if<Entry>(&record)) {
     writes_of(entry->key, entry->value).is_logged = true;
   } else if (const auto* founding = std::get_if<Founding>(&record)) {
@@ -84,13 +89,18 @@ void Rules::check_bootstrap(core::NodeId node, const Founding& founding) {
   for (std::uint32_t id = 1; id <= nodes_; ++id) members.push_back({id});
   if (const auto difference = disks_.difference(members)) {
     report(Rule::synchronized_bootstrap,
-           label(node) + " formed a new cluster while " + *difference);
+           label(node) + " formed a new cluster while " + difference->what, difference->key);
   }
 }
 
 void Rules::on_durable(core::NodeId node, const std::vector<Record>& records) {
+  std::deque<sim::OutputId>& writes = unsynced_[node];
   for (const Record& record : records) {
+    const std::size_t before = violations_.size();
     if (const Entry* entry = std::get_if<Entry>(&record)) check_entry(node, *entry);
+    if (writes.empty()) continue;  // it was recovered
+    if (violations_.size() > before) violations_.back().rejected = writes.front();
+    writes.pop_front();
   }
 }
 
@@ -110,9 +120,10 @@ void Rules::check_entry(core::NodeId node, const Entry& entry) {
   Writes& writes = writes_of(entry.key, entry.value);
   if (writes.requested == 0) {
     const std::string actual = is_new ? "" : "; that version is " + value_label(known->second);
-    report(Rule::validity, claim() + ", but no client wrote that" + actual);
+    report(Rule::validity, claim() + ", but no client wrote that" + actual, entry.key);
   } else if (!is_new) {
-    report(Rule::unique_versions, claim() + ", but was " + value_label(known->second) + " before");
+    report(Rule::unique_versions, claim() + ", but was " + value_label(known->second) + " before",
+           entry.key);
   } else if (++writes.versions + writes.rejected > writes.requested) {
     report_repeated(claim(), entry, writes);
   }
@@ -134,9 +145,10 @@ void Rules::report_repeated(const std::string& claim, const Entry& entry, const 
     const Query& query = open.query;
     if (!query.writes || query.key != entry.key || writes_of(query.key, query.value).is_logged)
       continue;
-    return report(Rule::validity, all + ". The write in progress is " + value_label(query.value));
+    return report(Rule::validity, all + ". The write in progress is " + value_label(query.value),
+                  entry.key);
   }
-  report(Rule::at_most_once, all);
+  report(Rule::at_most_once, all, entry.key);
 }
 
 // ---- Replies to clients -------------------------------------------------------------------------
@@ -156,14 +168,15 @@ void Rules::on_reply(core::NodeId node, const core::Reply<Protocol>& reply) {
     Writes& writes = writes_of(query.key, query.value);
     if (writes.versions + ++writes.rejected > writes.requested) {
       report(Rule::at_most_once,
-             label(node) + " rejected a write to " + query.key + " that had taken effect");
+             label(node) + " rejected a write to " + query.key + " that had taken effect",
+             query.key);
     }
   }
   const std::optional<Version> version = version_in(reply.result);
   if (!version) return;
   if (query.writes != std::holds_alternative<Written>(reply.result)) {
     report(Rule::validity,
-           label(node) + " sent the wrong kind of result to a request for " + query.key);
+           label(node) + " sent the wrong kind of result to a request for " + query.key, query.key);
     return;
   }
   if (query.writes) check_logged(node, open.mapped(), *version);
@@ -181,7 +194,8 @@ void Rules::check_logged(core::NodeId node, const OpenRequest& request, const Ve
   report(Rule::write_ahead_logging,
          label(node) + " acknowledged the " + (query.value ? "put" : "delete") + " of " +
              query.key + " but never wrote it to disk, so a restart " +
-             (query.value ? "loses it" : "brings the deleted value back"));
+             (query.value ? "loses it" : "brings the deleted value back"),
+         query.key);
 }
 
 void Rules::check_disks(core::NodeId node, const Query& query, const Version& version) {
@@ -193,14 +207,16 @@ void Rules::check_disks(core::NodeId node, const Query& query, const Version& ve
   if (disks >= needed) return;
   report(query.writes ? Rule::write_quorum : Rule::read_repair,
          reply_label(node, query, version) + " while it was on " + std::to_string(disks) + " of " +
-             std::to_string(nodes_) + " disks; that level needs " + std::to_string(needed));
+             std::to_string(nodes_) + " disks; that level needs " + std::to_string(needed),
+         query.key);
 }
 
 void Rules::check_order(core::NodeId node, const OpenRequest& request, const Version& version) {
   const Query& query = request.query;
   const auto require = [&](Rule rule, const Version& least, const char* before, const char* after) {
     if (version >= least) return;
-    report(rule, reply_label(node, query, version) + before + version_label(least) + after);
+    report(rule, reply_label(node, query, version) + before + version_label(least) + after,
+           query.key);
   };
   if (!query.writes && !disks_.is_lost(node)) {
     require(Rule::highest_version_wins, request.on_own_disk, ", although it had stored ", "");

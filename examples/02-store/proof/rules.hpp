@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <deque>
 #include <map>
 #include <optional>
 #include <set>
@@ -20,7 +21,8 @@ class Rules {
  public:
   struct Violation {
     Rule rule;
-    std::string what;
+    Problem problem;
+    sim::OutputId rejected;
   };
 
   /// Disks explains `has_operator`.
@@ -85,11 +87,15 @@ class Rules {
   void check_leader(core::NodeId node, const Replicate& replicate);
   void check_has(core::NodeId node, core::NodeId to, const Has& has);
 
-  void report(Rule rule, std::string what) { violations_.push_back({rule, std::move(what)}); }
+  void report(Rule rule, std::string what, std::string key = {}) {
+    violations_.push_back({rule, {std::move(what), std::move(key)}, outputs_.current()});
+  }
 
   std::uint64_t nodes_;
   Disks disks_;
   std::vector<Violation> violations_;
+  sim::Outputs outputs_;
+  std::map<core::NodeId, std::deque<sim::OutputId>> unsynced_;  // the write of each record
 
   std::map<std::pair<core::SessionId, core::RequestId>, OpenRequest> requests_;
   std::map<std::pair<std::string, Version>, std::optional<core::Bytes>> values_;

@@ -57,20 +57,21 @@ void Rules::check_leader(core::NodeId node, const Replicate& replicate) {
            epoch_label(epoch);
   };
   if (first != node) {
-    report(Rule::one_leader_per_epoch, led() + ", which " + label(first) + " had led");
+    report(Rule::one_leader_per_epoch, led() + ", which " + label(first) + " had led", entry.key);
   }
   const std::uint64_t votes = votes_[{node, epoch}].size() + 1;
   if (votes <= nodes_ / 2) {
-    report(Rule::majority_vote, led() + ", but had received the votes of only " +
-                                    std::to_string(votes) + " of " + std::to_string(nodes_) +
-                                    " nodes; a majority is " + std::to_string(nodes_ / 2 + 1));
+    report(Rule::majority_vote,
+           led() + ", but had received the votes of only " + std::to_string(votes) + " of " +
+               std::to_string(nodes_) + " nodes; a majority is " + std::to_string(nodes_ / 2 + 1),
+           entry.key);
   }
   if (disks_.epoch(node) < epoch) {
-    report(Rule::persist_before_voting, led() + " before its own vote was on disk");
+    report(Rule::persist_before_voting, led() + " before its own vote was on disk", entry.key);
   }
   const bool is_new = !values_.contains({entry.key, entry.version});
   if (is_new && epoch < voted_[node]) {
-    report(Rule::fencing, led() + " after voting in " + epoch_label(voted_[node]));
+    report(Rule::fencing, led() + " after voting in " + epoch_label(voted_[node]), entry.key);
   }
 }
 
@@ -84,15 +85,17 @@ void Rules::check_has(core::NodeId node, core::NodeId to, const Has& has) {
   const Version stored = disks_.entry(node, exchange.key).version;
   if (stored < has.version) {
     report(Rule::persist_before_acknowledging,
-           told() + " while its disk had " + version_label(stored));
+           told() + " while its disk had " + version_label(stored), exchange.key);
   }
   if (has.version < exchange.on_own_disk) {
     report(Rule::highest_version_wins,
-           told() + ", although it had stored " + version_label(exchange.on_own_disk));
+           told() + ", although it had stored " + version_label(exchange.on_own_disk),
+           exchange.key);
   }
   if (has.version.epoch < exchange.fenced_by) {
     report(Rule::fencing,
-           told() + ", which arrived after its vote in " + epoch_label(exchange.fenced_by));
+           told() + ", which arrived after its vote in " + epoch_label(exchange.fenced_by),
+           exchange.key);
   }
 }
 

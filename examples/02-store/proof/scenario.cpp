@@ -15,7 +15,8 @@ sim::ScriptedRun play_topic(const Topic& topic, sim::Transcript* transcript) {
   sim::ScriptedRun all;
   for (const Topic::Case& one : topic.cases) {
     Scenario scenario(one.nodes, topic.has_operator, transcript);
-    scenario.note("scenario: " + std::string(one.about));
+    scenario.note("scenario: " + std::string(one.about), sim::Moment::Kind::note);
+    scenario.report_as(topic.checker);
     one.play(scenario);
     sim::ScriptedRun run = scenario.result();
     run.result.events += all.result.events;
@@ -23,10 +24,10 @@ sim::ScriptedRun play_topic(const Topic& topic, sim::Transcript* transcript) {
     all = run;
     if (run.result.noted.empty()) continue;
     sim::Finding& first = all.result.noted.front();
-    if (first.checker == documented_behavior) {
+    if (first.evidence.rule == documented_behavior) {
       first = {std::string(topic.checker), std::string(one.about) + ": " + first.what};
       const sim::RuleText rule{one.about, topic.requirement, topic.page, topic.section};
-      sim::cite_rule({&rule, 1}, first, all.account);
+      sim::cite_rule({&rule, 1}, rule.name, all.account);
     }
     break;
   }
@@ -86,6 +87,13 @@ std::vector<Scenario::Packet> Scenario::packets() const {
   return {sent_.begin() + static_cast<std::ptrdiff_t>(marked_packets_), sent_.end()};
 }
 
+sim::OutputId Scenario::find_packet(const std::function<bool(const Packet&)>& matches) const {
+  for (std::size_t index = marked_packets_; index < sent_.size(); ++index) {
+    if (matches(sent_[index])) return sim::output_id(sim::OutputKind::message, index);
+  }
+  return {};
+}
+
 std::vector<core::Write<Protocol>> Scenario::writes() const {
   const std::vector<core::Write<Protocol>>& all = history().writes;
   return {all.begin() + static_cast<std::ptrdiff_t>(marked_writes_), all.end()};
@@ -100,10 +108,16 @@ Heartbeat Scenario::heartbeat_of(Id node) const {
 
 // ---- Expectations -------------------------------------------------------------------------------
 
+void Scenario::fail_expectation(const std::string& what, sim::Evidence evidence) {
+  evidence.rule = documented_behavior;
+  fail({std::string(checker_), what, {}, std::move(evidence)});
+}
+
 void Scenario::expect(const std::string& what, const std::string& actual,
-                      const std::string& expected) {
+                      const std::string& expected, sim::OutputId rejected) {
   if (actual == expected) return;
-  fail({std::string(documented_behavior), what + " should be " + expected + ", but is " + actual});
+  fail_expectation(what + " should be " + expected + ", but is " + actual,
+                   {.rejected = rejected, .observed = what + " is " + actual});
 }
 
 void Scenario::expect(const std::string& what, std::uint64_t actual, std::uint64_t expected) {
@@ -115,9 +129,11 @@ void Scenario::expect_reply(Ticket ticket, const std::string& expected) {
   const std::string request = "the " + label(query_of(command));
   const std::string quoted = '"' + expected + '"';
   if (result) {
-    expect("the result of " + request, '"' + outcome_label(*result) + '"', quoted);
+    expect("the result of " + request, '"' + outcome_label(*result) + '"', quoted,
+           narrator_.reply_to({ticket + 1}));
   } else if (expected != "pending") {
-    fail({std::string(documented_behavior), request + " got no reply; it should get " + quoted});
+    fail_expectation(request + " got no reply; it should get " + quoted,
+                     {.key = query_of(command).key, .observed = "the client gets no reply"});
   }
 }
 
@@ -136,13 +152,14 @@ void Scenario::expect_leader(Id leader) {
       label(core::NodeId{leader}));
 }
 
-void Scenario::expect_leaders(const std::vector<core::NodeId>& leaders,
-                              const std::string& expected) {
+void Scenario::expect_leaders(const std::vector<core::NodeId>& leaders, const std::string& expected,
+                              sim::OutputId rejected) {
   const std::string actual = sim::node_list(leaders);
   if (actual == expected) return;
-  fail({std::string(documented_behavior),
-        actual + (leaders.size() > 1 ? " act as leaders" : " acts as the leader") +
-            "; the leader should be " + expected});
+  const std::string observed =
+      actual + (leaders.size() > 1 ? " act as leaders" : " acts as the leader");
+  fail_expectation(observed + ", but " + expected + " should lead",
+                   {.rejected = rejected, .observed = observed});
 }
 
 void Scenario::expect_disk(Id node, const std::string& expected) {

@@ -14,6 +14,9 @@
 
 namespace store {
 
+/// The checker that reports an unmet expectation, unless a topic names a promise.
+inline constexpr std::string_view documented_behavior = "documented-behavior";
+
 /// All nodes send their heartbeats at the same instant, and a scenario acts right after that.
 class Scenario : public ScriptedCluster {
  public:
@@ -49,6 +52,8 @@ class Scenario : public ScriptedCluster {
   /// Starts a new recording for packets(), count() and writes().
   void mark();
   std::vector<Packet> packets() const;
+  /// The first of packets() that matches, if any does.
+  sim::OutputId find_packet(const std::function<bool(const Packet&)>& matches) const;
   template <class M>
   std::uint64_t count(Id from, Id to) const {
     std::uint64_t found = 0;
@@ -63,7 +68,8 @@ class Scenario : public ScriptedCluster {
   Heartbeat heartbeat_of(Id node) const;
 
   /// `what` is the subject of "... should be `expected`".
-  void expect(const std::string& what, const std::string& actual, const std::string& expected);
+  void expect(const std::string& what, const std::string& actual, const std::string& expected,
+              sim::OutputId rejected = {});
   void expect(const std::string& what, std::uint64_t actual, std::uint64_t expected);
   /// `expected` is as from outcome_label(), or "pending".
   void expect_reply(Ticket ticket, const std::string& expected);
@@ -72,20 +78,23 @@ class Scenario : public ScriptedCluster {
   /// Of the running nodes that claim to lead, the one with the highest epoch.
   void expect_leader(Id leader);
   /// `expected` is as from sim::node_list().
-  void expect_leaders(const std::vector<core::NodeId>& leaders, const std::string& expected);
+  void expect_leaders(const std::vector<core::NodeId>& leaders, const std::string& expected,
+                      sim::OutputId rejected = {});
   /// `expected` is as from label().
   void expect_disk(Id node, const std::string& expected);
+  /// Names the promise that an unmet expectation breaks.
+  void report_as(std::string_view checker) { checker_ = checker; }
 
  private:
+  void fail_expectation(const std::string& what, sim::Evidence evidence);
+
+  std::string_view checker_ = documented_behavior;
   std::size_t marked_packets_ = 0;
   std::size_t marked_writes_ = 0;
 };
 
 /// A put of the album "alps".
 Put put_photo(const std::string& photo, Level level = Level::quorum);
-
-/// The checker that reports an unmet expectation, unless a topic names a promise.
-inline constexpr std::string_view documented_behavior = "documented-behavior";
 
 /// Scenarios that share a seed. Each runs on a cluster of its own.
 struct Topic {

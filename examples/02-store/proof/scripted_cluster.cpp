@@ -160,7 +160,7 @@ void ScriptedCluster::set_disk_full(Id node, bool is_full) {
 }
 
 void ScriptedCluster::crash(Id node) {
-  note(label(core::NodeId{node}) + " crashed");
+  note(label(core::NodeId{node}) + " crashed", sim::Moment::Kind::crash, node);
   hosts_[node].crash();
   hosts_[node].door = {};
   hosts_[node].is_stalled = false;

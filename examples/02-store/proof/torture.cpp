@@ -66,8 +66,8 @@ class ClientChecker final : public torture::Checker<ClientProtocol> {
   }
 
  private:
-  void note(const char* promise, const Wrong& what) {
-    if (what && !violation_) violation_ = {promise, *what};
+  void note(const char* promise, const Wrong& problem) {
+    if (problem && !violation_) violation_ = {promise, problem->what};
   }
 
   Answers answers_;

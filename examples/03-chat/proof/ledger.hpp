@@ -20,13 +20,17 @@ class Ledger {
     Book& book = books_[{room, log}];
     const Number first = book.numbers.try_emplace(id, number).first->second;
     if (first != number) {
-      return Violation{Rule::deduplication, label(room, first) + " appears again as number " +
-                                                std::to_string(number) + ", with the same ID"};
+      return Violation{Rule::deduplication,
+                       label(room, first) + " appears again as number " + std::to_string(number) +
+                           ", with the same ID",
+                       {.key = room, .index = number}};
     }
     const std::string& known = book.ids.try_emplace(number, id).first->second;
     if (known == id) return {};
-    return Violation{Rule::total_order, "two different messages are both " + label(room, number) +
-                                            ": " + id_label(known) + " and " + id_label(id)};
+    return Violation{Rule::total_order,
+                     "two different messages are both " + label(room, number) + ": " +
+                         id_label(known) + " and " + id_label(id),
+                     {.key = room, .index = number}};
   }
 
   void add_to(core::Digest& digest) const {

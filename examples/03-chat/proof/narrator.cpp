@@ -1,7 +1,6 @@
 #include "narrator.hpp"
 
 #include <algorithm>
-#include <array>
 #include <utility>
 
 #include "commands.hpp"
@@ -11,6 +10,7 @@
 #include "rules.hpp"
 #include "sim/sentences.hpp"
 #include "sim/text.hpp"
+#include "wire/wire.hpp"
 
 namespace chat {
 
@@ -28,50 +28,35 @@ std::string change_of(const Opened& opened) {
   return opened.room ? "the deletion of " + *opened.room : "a reset of all rooms";
 }
 
-/// Whether the text mentions the number as a message's, or as the one that was expected.
-bool mentions(const std::string& text, Number number) {
-  for (const std::string before : {"message ", "instead of ", "message is "}) {
-    const std::string words = before + std::to_string(number);
-    for (std::size_t at = text.find(words); at != std::string::npos;
-         at = text.find(words, at + 1)) {
-      const char next = text.c_str()[at + words.size()];
-      if (next < '0' || next > '9') return true;
-    }
-  }
-  return false;
-}
-
-/// Whether the violation is that something has not happened in time.
-bool is_overdue(const std::string& violation) {
-  return violation.contains(" sees ") ||
-         std::ranges::any_of(
-             std::array{Rule::fan_out, Rule::head_of_line, Rule::eventual_delivery},
-             [&](Rule rule) { return violation.starts_with(finding_of({rule, ""})); });
-}
-
 }  // namespace
 
 std::string Narrator::name_of(sim::ClientId client) { return client_label(client); }
 
-void Narrator::note(core::Instant at, const std::string& sentence) {
-  now_ = at;
-  add({}, sentence);
-  entries_.back().kind = Kind::fault;
+void Narrator::note(const sim::Moment& note) {
+  now_ = note.at;
+  add({}, note.text);
+  entries_.back().kind = note.kind;
+  entries_.back().lane = note.node;
 }
 
-/// A retransmission repeats the previous sentence, which adds nothing.
+/// A retransmission repeats the previous sentence, which adds nothing. An output always gets an
+/// entry, because a rule may reject it for being a duplicate.
 void Narrator::add(const std::string& room, const std::string& sentence, Topic topic, Ids ids) {
-  if (!entries_.empty() && entries_.back().sentence == sentence) return;
+  const bool is_repeat = !entries_.empty() && entries_.back().sentence == sentence;
+  if (is_repeat && outputs_.current() == sim::OutputId{}) return;
   entries_.push_back({now_, room, sentence, topic, std::move(ids)});
+  entries_.back().lane = sim::id_of(node_);
 }
 
 /// Adds an arrow to the last entry, unless that is a retransmission.
 void Narrator::draw(Kind kind, const std::string& from, const std::string& to,
-                    const std::string& words) {
+                    const std::string& words, const std::vector<sim::Origin>& origins) {
   Entry& entry = entries_.back();
   entry.kind = kind;
-  if (std::ranges::count(entry.arrows, to, &sim::Arrow::to) == 0)
-    entry.arrows.push_back({from, to, words, now_});
+  entry.lane = from;
+  auto arrow = std::ranges::find(entry.arrows, to, &sim::Arrow::to);
+  if (arrow == entry.arrows.end()) arrow = entry.arrows.insert(arrow, {from, to, words, now_});
+  arrow->origins.insert(arrow->origins.end(), origins.begin(), origins.end());
 }
 
 /// A user's connections share a lane.
@@ -100,6 +85,7 @@ void Narrator::change(core::SessionId session, const std::string& state,
 
 void Narrator::on_input(core::Instant at, core::NodeId node, const Input& input) {
   now_ = at;
+  node_ = node;
   std::visit(core::Overloaded{
                  [&](const core::Start<Protocol>& start) { on_start(node, start); },
                  [&](const core::Request<Protocol>& request) { on_request(node, request); },
@@ -128,7 +114,8 @@ void Narrator::on_input(core::Instant at, core::NodeId node, const Input& input)
 void Narrator::on_start(core::NodeId node, const core::Start<Protocol>& start) {
   on_crash(node);
   storage_.on_start(node, start.recovered);
-  if (start.incarnation > 1) add({}, label(node) + " restarted");
+  if (start.incarnation > 1)
+    note({now_, label(node) + " restarted", Kind::start, {}, sim::id_of(node)});
   for (const std::string& room : rooms_) {
     const std::vector<Number> numbers = storage_.numbers_on(node, room);
     if (numbers.empty()) continue;
@@ -214,6 +201,7 @@ void Narrator::on_persisted(core::NodeId node, const core::Persisted& persisted)
            Topic::messages,
            {message->id},
            message->number});
+      entries_.back().lane = sim::id_of(node);
     } else if (logs_.size() > 1) {
       on_new_log(node, std::get<Opened>(record));
     }
@@ -228,8 +216,7 @@ void Narrator::on_new_log(core::NodeId node, const Opened& opened) {
               change_of(opened) + " became durable on " + label(node) + ", starting " +
                   log_label(opened.log)};
   entry.resets = 1;
-  if (!opened.room && entries_.size() >= 2 &&
-      entries_.back().sentence.ends_with(change_of(opened))) {
+  if (!opened.room && entries_.size() >= 2 && entries_.back().begins_reset) {
     const Entry& previous = entries_[entries_.size() - 2];
     if (previous.resets > 0 && previous.room.empty()) {
       entry.resets += previous.resets;
@@ -257,18 +244,32 @@ void Narrator::on_write(core::NodeId node, const core::Write<Protocol>& write) {
       add(message->room,
           began_writing + id_label(message->id) + " as message " + std::to_string(message->number),
           Topic::messages, {message->id});
+      draw(Kind::note, sim::id_of(node), sim::id_of(node), entries_.back().sentence,
+           {outputs_.origin()});
       continue;
     }
     const auto& opened = std::get<Opened>(record);
     logs_.insert(opened.log);
-    if (logs_.size() > 1) add(opened.room.value_or(""), began_writing + change_of(opened));
+    if (logs_.size() == 1) continue;
+    add(opened.room.value_or(""), began_writing + change_of(opened));
+    entries_.back().begins_reset = !opened.room;
   }
 }
 
 void Narrator::on_output(core::Instant at, core::NodeId node, const Ready& ready) {
   now_ = at;
-  for (const core::Write<Protocol>& write : ready.writes) on_write(node, write);
-  for (const core::Reply<Protocol>& reply : ready.replies) on_reply(node, reply);
+  last_turn_.clear();
+  outputs_.each(sim::OutputKind::write, ready.writes,
+                [&](const auto& write) { on_write(node, write); });
+  outputs_.each(sim::OutputKind::message, ready.messages, [&](const core::Send<Protocol>& sent) {
+    const std::string name(wire::name_of(sent.message));
+    const sim::Arrow arrow{sim::id_of(node),   sim::id_of(sent.to), name, at, at,
+                           {outputs_.origin()}};
+    last_turn_.push_back(
+        {at, label(node) + " sent its " + name + " to " + label(sent.to), Kind::message, {arrow}});
+  });
+  outputs_.each(sim::OutputKind::reply, ready.replies,
+                [&](const auto& reply) { on_reply(node, reply); });
   on_pushes(node, ready.pushes);
   for (const core::SessionId session : ready.closes) {
     change(session, "closed", label(node) + " disconnected " + who(session));
@@ -280,7 +281,7 @@ void Narrator::on_reply(core::NodeId node, const core::Reply<Protocol>& reply) {
                         Topic topic = Topic::general, Ids ids = {}) {
     add(room, label(node) + " replied to " + who(reply.session) + ": " + what, topic,
         std::move(ids));
-    draw(Kind::reply, sim::id_of(node), lane_of(reply.session), what);
+    draw(Kind::reply, sim::id_of(node), lane_of(reply.session), what, {outputs_.origin()});
   };
   std::visit(core::Overloaded{
                  [&](const Joined& joined) {
@@ -306,59 +307,56 @@ void Narrator::on_reply(core::NodeId node, const core::Reply<Protocol>& reply) {
                    tell(one.room, id_label(one.id) + " may be a duplicate", Topic::messages,
                         {one.id});
                  },
-                 [](const Left&) {},
+                 [&](const Left& left) { tell(left.room, "left " + left.room); },
              },
              reply.result);
 }
 
 /// Connections that are sent the same thing in one turn share a sentence.
 void Narrator::on_pushes(core::NodeId node, const std::vector<core::Push<Protocol>>& pushes) {
-  std::map<std::pair<std::string, core::SessionId>, std::vector<Number>> numbers;
-  std::map<std::pair<std::string, core::SessionId>, Ids> ids;
-  // By room and content.
-  std::map<std::pair<std::string, std::string>, std::vector<core::SessionId>> recipients;
-  std::map<std::pair<std::string, std::string>, Ids> contents;  // the same, but only for messages
-  for (const core::Push<Protocol>& push : pushes) {
-    for (const core::SessionId session : push.sessions) {
-      if (const Message* message = std::get_if<Message>(&push.event)) {
-        numbers[{message->room, session}].push_back(message->number);
-        ids[{message->room, session}].insert(message->id);
-        numbered_[{message->room, message->number}].insert(message->id);
-        connections_[session].sent[message->room].push_back(message->number);
-      } else {
-        const auto& presence = std::get<Presence>(push.event);
-        connections_[session].people[presence.room] = label(presence);
-        recipients[{presence.room, "the user list " + label(presence)}].push_back(session);
-      }
-    }
+  struct Delivery {
+    core::SessionId to;
+    std::vector<sim::Origin> origins = {};
+    std::vector<Message> messages = {};
+  };
+  std::map<std::pair<std::string, core::SessionId>, Delivery> batches;  // by room and connection
+  std::map<std::pair<std::string, std::string>, std::vector<Delivery>>
+      alike;  // by room and content
+  outputs_.each(
+      sim::OutputKind::push, pushes, [&](const core::Push<Protocol>& push, core::SessionId to) {
+        if (const Message* message = std::get_if<Message>(&push.event)) {
+          Delivery& batch = batches.try_emplace({message->room, to}, Delivery{to}).first->second;
+          batch.origins.push_back(outputs_.origin());
+          batch.messages.push_back(*message);
+          numbered_[{message->room, message->number}].insert(message->id);
+          connections_[to].sent[message->room].push_back(message->number);
+        } else {
+          const auto& presence = std::get<Presence>(push.event);
+          connections_[to].people[presence.room] = label(presence);
+          alike[{presence.room, "the user list " + label(presence)}].push_back(
+              {to, {outputs_.origin()}});
+        }
+      });
+  for (const auto& [to, batch] : batches) {
+    alike[{to.first, messages_label(numbers_in(batch.messages))}].push_back(batch);
   }
-  for (const auto& [to, sent] : numbers) {
-    recipients[{to.first, messages_label(sent)}].push_back(to.second);
-    contents[{to.first, messages_label(sent)}].merge(ids[to]);
-  }
-  for (const auto& [sent, sessions] : recipients) {
+  for (const auto& [sent, deliveries] : alike) {
     const auto& [room, what] = sent;
     std::string sentence = label(node);
     sentence.append(" sent ").append(what).append(" to ");
-    for (const core::SessionId to : sessions)
-      sentence += who(to) + (to == sessions.back() ? "" : ", ");
-    const Ids& concerned = contents[sent];
-    add(room, sentence, concerned.empty() ? Topic::presence : Topic::messages, concerned);
-    for (const core::SessionId to : sessions)
-      draw(Kind::message, sim::id_of(node), lane_of(to), what);
+    Ids ids;
+    for (const Delivery& one : deliveries) {
+      sentence += who(one.to) + (&one == &deliveries.back() ? "" : ", ");
+      ids.merge(ids_of(one.messages));
+    }
+    entries_.push_back(
+        {now_, room, sentence, ids.empty() ? Topic::presence : Topic::messages, ids});
+    for (const Delivery& one : deliveries)
+      draw(Kind::message, sim::id_of(node), lane_of(one.to), what, one.origins);
   }
 }
 
 // ---- The account --------------------------------------------------------------------------------
-
-/// Empty if the violation names no room.
-std::string Narrator::room_in(const std::string& violation) const {
-  std::string longest;
-  for (const std::string& room : rooms_) {
-    if (room.size() > longest.size() && violation.contains(room)) longest = room;
-  }
-  return longest;
-}
 
 void Narrator::add_connections(const std::string& room, bool with_people,
                                sim::Report& report) const {
@@ -389,17 +387,6 @@ void Narrator::add_nodes(const std::string& room, sim::Report& report) const {
   }
 }
 
-/// The IDs of the messages that the violation mentions.
-Narrator::Ids Narrator::ids_in(const std::string& violation, const std::string& room) const {
-  Ids ids;
-  for (const auto& [place, known] : numbered_) {
-    if (place.first == room && mentions(violation, place.second)) {
-      ids.insert(known.begin(), known.end());
-    }
-  }
-  return ids;
-}
-
 /// Replaces each run of events about other messages than these with at most one line. The latest
 /// events stay as they are.
 std::vector<Narrator::Entry> Narrator::summarize(const std::vector<Entry>& entries,
@@ -424,9 +411,35 @@ std::vector<Narrator::Entry> Narrator::summarize(const std::vector<Entry>& entri
   return summary;
 }
 
+/// Without those of other rooms, and without either the messages or the user lists.
+std::vector<Narrator::Entry> Narrator::entries_about(const sim::Finding& finding,
+                                                     const std::string& room,
+                                                     bool with_people) const {
+  const bool is_leak = breaks(finding, Rule::topic_isolation);
+  std::vector<Entry> entries = entries_;
+  std::erase_if(entries, [&](const Entry& entry) {
+    // Where a message reached the wrong room, the joins of the other rooms matter too.
+    const bool is_needed = is_leak && entry.topic == Topic::general;
+    const bool is_elsewhere =
+        !room.empty() && !entry.room.empty() && entry.room != room && !is_needed;
+    return is_elsewhere || entry.topic == (with_people ? Topic::messages : Topic::presence);
+  });
+  return entries;
+}
+
 sim::Account Narrator::account(const sim::Finding& finding) const {
-  const std::string room = room_in(finding.what);
-  const bool with_people = finding.checker == "who-is-there" || finding.what.contains("user list");
+  const sim::Evidence& evidence = finding.evidence;
+  const std::string room = rooms_.size() == 1 ? *rooms_.begin() : evidence.key;
+  bool with_people = breaks(finding, Rule::presence);
+  const auto named = numbered_.find({room, static_cast<Number>(evidence.index)});
+  Ids ids = named == numbered_.end() ? Ids{} : named->second;
+  std::vector<sim::Moment> unlisted = last_turn_;
+  for (const Entry& entry : entries_) {
+    if (!sim::shows(entry.arrows, evidence.rejected)) continue;
+    with_people = entry.topic == Topic::presence;
+    ids.insert(entry.ids.begin(), entry.ids.end());
+    unlisted.push_back({entry.at, entry.sentence, entry.kind, entry.arrows});
+  }
   sim::Report report;
   for (const auto& [node, writes] : unsynced_) {
     report.names[sim::id_of(node)] =
@@ -436,18 +449,10 @@ sim::Account Narrator::account(const sim::Finding& finding) const {
   add_connections(room, with_people, report);
   if (!with_people) add_nodes(room, report);
 
-  const bool is_leak = finding.what.starts_with(finding_of({Rule::topic_isolation, ""}));
-  std::vector<Entry> entries = entries_;
-  std::erase_if(entries, [&](const Entry& entry) {
-    // Where a message reached the wrong room, the joins of the other rooms matter too.
-    const bool is_needed = is_leak && entry.topic == Topic::general;
-    const bool is_elsewhere =
-        !room.empty() && !entry.room.empty() && entry.room != room && !is_needed;
-    return is_elsewhere || entry.topic == (with_people ? Topic::messages : Topic::presence);
-  });
+  std::vector<Entry> entries = entries_about(finding, room, with_people);
   const std::size_t max_events = 27 - report.state.size();
   const std::size_t relevant = entries.size();
-  if (relevant > max_events) entries = summarize(entries, ids_in(finding.what, room));
+  if (relevant > max_events) entries = summarize(entries, ids);
   // Resets and the mentioned messages matter more than other events, unless those are recent.
   const auto is_general = [](const Entry& entry) { return entry.ids.empty() && entry.resets == 0; };
   while (entries.size() > max_events) {
@@ -456,18 +461,11 @@ sim::Account Narrator::account(const sim::Finding& finding) const {
     entries.erase(general == recent ? entries.begin() : general);
   }
   for (const Entry& entry : entries)
-    report.events.push_back({entry.at, entry.sentence, entry.kind, entry.arrows});
+    report.events.push_back({entry.at, entry.sentence, entry.kind, entry.arrows, entry.lane});
   report.omitted = relevant - entries.size();
-  constexpr std::string_view never_sent = " was never sent ";
-  if (const std::size_t unsent = finding.what.find(never_sent); unsent != std::string::npos) {
-    const std::size_t start = unsent + never_sent.size();
-    const std::string missed = finding.what.substr(start, finding.what.find(" (", start) - start);
-    report.add_missing(now_, missed + " is not delivered");
-  } else if (is_overdue(finding.what)) {
-    report.miss_deadline(now_);
-  }
+  report.mark(evidence, now_, unlisted);
   sim::Account account = report.account(finding, now_);
-  sim::cite_rule(rule_texts(), finding, account);
+  sim::cite_rule(rule_texts(), evidence.rule, account);
   if (finding.checker == "invariants") {
     account.rule = "A node's own state is consistent after every step.";
     account.reading = "examples/03-chat/core/invariants.cpp";

@@ -24,7 +24,7 @@ class Narrator {
   void on_output(core::Instant at, core::NodeId node, const Ready& ready);
   void on_crash(core::NodeId node);
   /// A fault, or a step of a script.
-  void note(core::Instant at, const std::string& sentence);
+  void note(const sim::Moment& note);
 
   sim::Account account(const sim::Finding& finding) const;
 
@@ -42,6 +42,8 @@ class Narrator {
     std::uint32_t resets = 0;           // how many new logs it stands for
     sim::Moment::Kind kind = sim::Moment::Kind::note;
     std::vector<sim::Arrow> arrows = {};
+    std::string lane = {};
+    bool begins_reset = false;  // of all rooms
   };
 
   struct Connection {
@@ -55,10 +57,9 @@ class Narrator {
   void add(const std::string& room, const std::string& sentence, Topic topic = Topic::general,
            Ids ids = {});
   void draw(sim::Moment::Kind kind, const std::string& from, const std::string& to,
-            const std::string& words);
+            const std::string& words, const std::vector<sim::Origin>& origins = {});
   std::string lane_of(core::SessionId session);
   void on_presence(core::NodeId node, const Presence& presence);
-  Ids ids_in(const std::string& violation, const std::string& room) const;
   static std::vector<Entry> summarize(const std::vector<Entry>& entries, const Ids& ids);
   void on_start(core::NodeId node, const core::Start<Protocol>& start);
   void on_write(core::NodeId node, const core::Write<Protocol>& write);
@@ -72,10 +73,14 @@ class Narrator {
   void on_new_log(core::NodeId node, const Opened& opened);
   void on_reply(core::NodeId node, const core::Reply<Protocol>& reply);
   void on_pushes(core::NodeId node, const std::vector<core::Push<Protocol>>& pushes);
-  std::string room_in(const std::string& violation) const;
+  std::vector<Entry> entries_about(const sim::Finding& finding, const std::string& room,
+                                   bool with_people) const;
   void add_connections(const std::string& room, bool with_people, sim::Report& report) const;
 
   core::Instant now_;
+  core::NodeId node_;  // that is taking a step
+  sim::Outputs outputs_;
+  std::vector<sim::Moment> last_turn_;  // an event for each of its messages to other nodes
   std::vector<Entry> entries_;
   std::map<core::SessionId, Connection> connections_;
   std::set<std::string> rooms_;

@@ -71,16 +71,18 @@ void Promises::on_rejected(sim::ClientId client, const Refused& refused, const s
   if (refused.id.empty()) {
     if (is_crowded || refused.reason == Refusal::invalid) views_[client].erase(refused.room);
   } else if (enforces_limits_ && !has_resets_ && rules_.storage().was_stored(refused.id)) {
-    report(Violation{Rule::client_protocol, client_label(client) + " reported " +
-                                                id_label(refused.id) +
-                                                " as rejected, but the broker had stored it"});
+    report(Violation{Rule::client_protocol,
+                     client_label(client) + " reported " + id_label(refused.id) +
+                         " as rejected, but the broker had stored it",
+                     {.key = refused.room}});
   }
 }
 
 void Promises::on_joined(sim::ClientId client, const Joined& joined) {
   View& view = views_[client][joined.room];
   const auto wrong = [&](const std::string& what) {
-    if (!has_resets_) report(Violation{Rule::resume, client_label(client) + what});
+    if (!has_resets_)
+      report(Violation{Rule::resume, client_label(client) + what, {.key = joined.room}});
   };
   if (view.log && view.log != joined.log) {
     ++resets_;
@@ -101,14 +103,17 @@ void Promises::on_joined(sim::ClientId client, const Joined& joined) {
 void Promises::on_message(sim::ClientId client, const Message& message) {
   View& view = views_[client][message.room];
   if (message.number != view.last + 1) {
-    report(Violation{Rule::gapless, client_label(client) + " received " +
-                                        label(message.room, message.number) + " after " +
-                                        std::to_string(view.last)});
+    report(Violation{Rule::gapless,
+                     client_label(client) + " received " + label(message.room, message.number) +
+                         " after " + std::to_string(view.last),
+                     {.key = message.room, .index = message.number}});
   }
   view.last = message.number;
   if (!spoken_.contains({message.from, message.text})) {
-    report(Violation{Rule::integrity, label(message.room, message.number) + " is not what " +
-                                          message.from + " posted"});
+    report(
+        Violation{Rule::integrity,
+                  label(message.room, message.number) + " is not what " + message.from + " posted",
+                  {.key = message.room, .index = message.number}});
   }
   see(message.room, has_resets_ ? view.log.value_or(0) : 0, message.number, message.id);
 }
@@ -148,24 +153,28 @@ std::string Promises::who(sim::ClientId client, const std::string& room) const {
 
 std::optional<Violation> Promises::undelivered() const {
   if (!fresh_.empty()) {
-    return Violation{Rule::eventual_delivery, client_label(fresh_.begin()->first) +
-                                                  " got no acknowledgment for its last message"};
+    return Violation{
+        Rule::eventual_delivery,
+        client_label(fresh_.begin()->first) + " got no acknowledgment for its last message",
+        {.is_overdue = true}};
   }
   for (const auto& [client, rooms] : views_) {
     for (const auto& [room, view] : rooms) {
       if (!view.is_wanted) continue;
       auto [log, last] = rules_.storage().at_broker(room);
       if (has_resets_ && view.log != log) {
-        return Violation{Rule::eventual_delivery, who(client, room) + " was not told that " + room +
-                                                      " was reset: it is in " +
-                                                      log_label(view.log.value_or(0)) +
-                                                      " instead of " + log_label(log)};
+        return Violation{Rule::eventual_delivery,
+                         who(client, room) + " was not told that " + room +
+                             " was reset: it is in " + log_label(view.log.value_or(0)) +
+                             " instead of " + log_label(log),
+                         {.key = room, .is_overdue = true}};
       }
       if (!has_resets_) last = last_.contains(room) ? last_.at(room) : 0;
       if (view.last >= last) continue;
-      return Violation{Rule::eventual_delivery, who(client, room) + " never received " +
-                                                    label(room, view.last + 1) + " (the last is " +
-                                                    std::to_string(last) + ")"};
+      return Violation{Rule::eventual_delivery,
+                       who(client, room) + " never received " + label(room, view.last + 1) +
+                           " (the last is " + std::to_string(last) + ")",
+                       {.key = room, .index = view.last + 1U, .is_overdue = true}};
     }
   }
   return {};
@@ -182,8 +191,10 @@ std::optional<Violation> Promises::wrong_presence() const {
     for (const auto& [room, view] : rooms) {
       const Presence expected = presence_among(room, names[room], max_named_);
       if (!view.is_wanted || view.presence == expected) continue;
-      return Violation{Rule::presence, who(client, room) + " sees " + label(view.presence) +
-                                           " in " + room + " instead of " + label(expected)};
+      return Violation{Rule::presence,
+                       who(client, room) + " sees " + label(view.presence) + " in " + room +
+                           " instead of " + label(expected),
+                       {.key = room, .is_overdue = true}};
     }
   }
   return {};

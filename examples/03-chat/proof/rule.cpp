@@ -87,8 +87,13 @@ Guarantee guarantee_of(Rule rule) {
   return rule <= Rule::eventual_delivery ? Guarantee::heard_by_all : Guarantee::who_is_there;
 }
 
-std::string finding_of(const Violation& violation) {
-  return std::string(texts.at(std::to_underlying(violation.rule)).name) + ": " + violation.what;
+sim::Finding finding_of(const Violation& violation) {
+  return sim::finding_under(texts.at(std::to_underlying(violation.rule)), violation.what,
+                            violation.evidence);
+}
+
+bool breaks(const sim::Finding& finding, Rule rule) {
+  return finding.evidence.rule == texts.at(std::to_underlying(rule)).name;
 }
 
 std::string label(const std::string& room, Number number) {

@@ -49,14 +49,16 @@ enum class Rule : std::uint8_t {
 struct Violation {
   Rule rule = Rule::deduplication;
   std::string what;
+  sim::Evidence evidence = {};
   std::optional<Guarantee> endangers = {};  // if that depends on the request, not only on the rule
 };
 
 /// In the order of Rule.
 std::span<const sim::RuleText> rule_texts();
 Guarantee guarantee_of(Rule rule);
-/// "RULE: what happened"
-std::string finding_of(const Violation& violation);
+/// The caller fills in its checker.
+sim::Finding finding_of(const Violation& violation);
+bool breaks(const sim::Finding& finding, Rule rule);
 
 /// "message 3 of alps"
 std::string label(const std::string& room, Number number);

@@ -37,26 +37,36 @@ Rules::Rules(const Options& options)
 
 /// Hosts send a step's replies before its pushes, whichever the core added first.
 void Rules::on_step(core::NodeId node, const Input& input, const Ready& ready) {
+  using enum sim::OutputKind;
   on_input(node, input);
-  while (checked_.writes < ready.writes.size()) on_write(node, ready.writes[checked_.writes++]);
-  while (checked_.messages < ready.messages.size()) {
-    on_send(node, ready.messages[checked_.messages++].message);
-  }
-  while (checked_.replies < ready.replies.size()) on_reply(ready.replies[checked_.replies++]);
-  while (checked_.pushes < ready.pushes.size()) {
-    const core::Push<Protocol>& push = ready.pushes[checked_.pushes++];
-    for (const core::SessionId session : push.sessions) on_push(session, push.event);
-  }
+  outputs_.each(
+      write, ready.writes, [&](const auto& one) { on_write(node, one); }, checked_.writes);
+  outputs_.each(
+      message, ready.messages, [&](const auto& one) { on_send(node, one.message); },
+      checked_.messages);
+  outputs_.each(reply, ready.replies, [&](const auto& one) { on_reply(one); }, checked_.replies);
+  outputs_.each(
+      push, ready.pushes, [&](const auto& one, core::SessionId to) { on_push(to, one.event); },
+      checked_.pushes);
+  room_.clear();
+  checked_ = {ready.writes.size(), ready.messages.size(), ready.replies.size(), ready.pushes.size(),
+              checked_.closes};
   while (checked_.closes < ready.closes.size()) {
     Connection* closed = open_connection(ready.closes[checked_.closes++]);
     if (closed != nullptr) closed->is_closed = true;
   }
 }
 
+void Rules::report(Violation violation) {
+  violation.evidence.rejected = outputs_.current();
+  if (violation.evidence.key.empty()) violation.evidence.key = room_;
+  violations_.push_back(std::move(violation));
+}
+
 // ---- Batches ------------------------------------------------------------------------------------
 
 void Rules::on_write(core::NodeId node, const core::Write<Protocol>& write) {
-  if (const auto wrong = storage_.on_write(node, write)) violations_.push_back(*wrong);
+  if (const auto wrong = storage_.on_write(node, write)) report(*wrong);
   std::vector<std::uint64_t> sizes;
   for (const Record& record : write.records) {
     if (const Message* message = std::get_if<Message>(&record)) sizes.push_back(size_of(*message));
@@ -88,8 +98,10 @@ void Rules::on_send(core::NodeId node, const Letter& letter) {
       const auto one = connection.rooms.find(follow.room);
       if (one == connection.rooms.end() || follow.presence == fingerprint_of(Presence{})) continue;
       if (follow.presence == fingerprint_of(one->second.presence)) continue;
-      report(Rule::presence, who(session, connection) + " sees " + label(one->second.presence) +
-                                 " in " + follow.room + ", but its server confirmed another list");
+      report(Rule::presence,
+             who(session, connection) + " sees " + label(one->second.presence) + " in " +
+                 follow.room + ", but its server confirmed another list",
+             {.key = follow.room});
     }
   }
   const News* news = std::get_if<News>(&letter);
@@ -127,7 +139,7 @@ void Rules::on_input(core::NodeId node, const Input& input) {
                  [&](const core::Start<Protocol>& start) {
                    on_crash(node);
                    const auto lost = storage_.on_start(node, start.recovered);
-                   if (lost && !allows_data_loss_) violations_.push_back(*lost);
+                   if (lost && !allows_data_loss_) report(*lost);
                  },
                  [&](const core::Persisted& done) { storage_.on_persisted(node, done); },
                  [&](const core::Request<Protocol>& request) { on_request(node, request); },
@@ -199,6 +211,7 @@ void Rules::on_push(core::SessionId session, const Event& event) {
   Connection* connection = open_connection(session);
   if (connection == nullptr) return;  // the host discards it
   const Message* message = std::get_if<Message>(&event);
+  room_ = message != nullptr ? message->room : std::get<Presence>(event).room;
   if (connection->is_slow) {
     const std::string what = message != nullptr
                                  ? label(message->room, message->number)
@@ -231,7 +244,8 @@ void Rules::check_delivery(core::SessionId session, Connection& connection,
   if (message.number != subscription.next) {
     const bool is_old = message.number < subscription.next;
     report(is_old ? Rule::no_duplicates : Rule::gapless,
-           was_sent() + ", but its next message is " + std::to_string(subscription.next));
+           was_sent() + ", but its next message is " + std::to_string(subscription.next),
+           {.index = subscription.next});
   }
   subscription.next = std::max(subscription.next, std::uint64_t{message.number} + 1);
 }
@@ -258,7 +272,7 @@ void Rules::check_numbered(core::NodeId node, const std::string& room, std::opti
   last_sent_[room] = std::max(last_sent_[room], number);
   if (log || !has_resets_) {
     const auto conflict = ledger_.add(room, has_resets_ ? log.value_or(0) : 0, number, id);
-    if (conflict) violations_.push_back(*conflict);
+    if (conflict) report(*conflict);
   }
   if (storage_.is_used() && !storage_.was_durable(room, number, id)) {
     report(Rule::persist_first,
@@ -268,7 +282,7 @@ void Rules::check_numbered(core::NodeId node, const std::string& room, std::opti
 
 void Rules::check_in_current_log(const std::string& room, Number number, const std::string& id) {
   if (!has_resets_ || !enforces_limits_) return;
-  if (const auto wrong = storage_.check_at_broker(room, number, id)) violations_.push_back(*wrong);
+  if (const auto wrong = storage_.check_at_broker(room, number, id)) report(*wrong);
 }
 
 void Rules::check_presence(core::NodeId node, const Presence& presence) {
@@ -300,31 +314,40 @@ void Rules::check_settled() {
     for (const auto& [room, one] : connection.rooms) {
       const Presence expected = presence_among(room, names[room], config_.max_named);
       if (one.presence == expected) continue;
-      report(Rule::presence, who(session, connection) + " sees " + label(one.presence) + " in " +
-                                 room + " instead of " + label(expected));
+      report(Rule::presence,
+             who(session, connection) + " sees " + label(one.presence) + " in " + room +
+                 " instead of " + label(expected),
+             {.key = room, .observed = connection.name + " still sees " + label(one.presence)});
     }
   }
 }
 
 void Rules::check_caught_up(core::SessionId session, const Connection& connection,
                             bool any_is_slow) {
-  const auto stalled = [&](Rule rule, const std::string& what) {
+  const auto stalled = [&](Rule rule, const std::string& what, const std::string& room,
+                           std::uint64_t number = 0) {
     report(any_is_slow ? Rule::head_of_line : rule,
-           who(session, connection) + what + (any_is_slow ? " while another client was slow" : ""));
+           who(session, connection) + what + (any_is_slow ? " while another client was slow" : ""),
+           {.key = room, .index = number, .observed = connection.name + what});
   };
   for (const auto& [room, one] : connection.rooms) {
     const auto [log, stored] = storage_.at_broker(room);
     const Number last = has_resets_ ? stored : last_sent(room);
     if (has_resets_ && one.log != log) {
-      stalled(Rule::fan_out, " was not told that " + room + " was reset: it is in " +
-                                 log_label(one.log) + " instead of " + log_label(log));
+      stalled(Rule::fan_out,
+              " was not told that " + room + " was reset: it is in " + log_label(one.log) +
+                  " instead of " + log_label(log),
+              room);
     } else if (one.next <= last) {
-      stalled(Rule::fan_out, " was never sent " + label(room, static_cast<Number>(one.next)) +
-                                 " (the last is " + std::to_string(last) + ")");
+      stalled(Rule::fan_out,
+              " was never sent " + label(room, static_cast<Number>(one.next)) + " (the last is " +
+                  std::to_string(last) + ")",
+              room, one.next);
     }
   }
   for (const auto& [id, pending] : connection.pending) {
-    stalled(Rule::truthful_responses, " got no response to " + sim::to_text(pending.command, 20));
+    stalled(Rule::truthful_responses, " got no response to " + sim::to_text(pending.command, 20),
+            room_of(pending.command));
     if (!any_is_slow) violations_.back().endangers = Guarantee::heard_by_all;
   }
 }

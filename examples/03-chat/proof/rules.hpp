@@ -107,7 +107,11 @@ class Rules {
                       Number number, const std::string& id);
   void check_in_current_log(const std::string& room, Number number, const std::string& id);
   void check_caught_up(core::SessionId session, const Connection& connection, bool any_is_slow);
-  void report(Rule rule, std::string what) { violations_.push_back({rule, std::move(what)}); }
+  /// Adds the output that is being checked, and its room.
+  void report(Violation violation);
+  void report(Rule rule, std::string what, sim::Evidence evidence = {}) {
+    report({rule, std::move(what), std::move(evidence)});
+  }
 
   // rules_responses.cpp
   void on_reply(const core::Reply<Protocol>& reply);
@@ -133,6 +137,8 @@ class Rules {
   std::set<std::pair<core::NodeId, std::uint64_t>> join_questions_;  // unanswered by the broker
   std::optional<Result> from_broker_;  // the response that this step received
   bool has_space_ = true;              // on the broker's disk
+  sim::Outputs outputs_;
+  std::string room_;  // of the reply or push that is being checked
   Checked checked_;
   std::vector<Violation> violations_;
 };

@@ -39,13 +39,15 @@ void Rules::on_reply(const core::Reply<Protocol>& reply) {
   if (entry.empty()) return;  // the host reports a second response
   const Pending& pending = entry.mapped();
   const Command& command = pending.command;
+  room_ = room_of(command);
   const core::NodeId node = connection->node;
   const std::string client = who(reply.session, *connection);
   const auto wrong = [&](Rule rule) {
-    violations_.push_back(
+    report(
         {rule,
          client + " sent " + sim::to_text(command, 20) + " and got " +
              sim::to_text(reply.result, 20),
+         {},
          std::holds_alternative<Say>(command) ? Guarantee::said_once : Guarantee::nothing_missed});
   };
   if (!is_response_to(command, reply.result)) return wrong(Rule::truthful_responses);
@@ -105,9 +107,10 @@ void Rules::check_joined(const std::string& client, const Join& join, const Join
     return joined.first == wanted || is_dropped;
   };
   const auto wrong = [&](const std::string& how, Number wanted) {
-    report(Rule::resume, client + " joined " + join.room + how +
-                             " and was told to start at message " + std::to_string(joined.first) +
-                             " instead of " + std::to_string(wanted));
+    report(Rule::resume,
+           client + " joined " + join.room + how + " and was told to start at message " +
+               std::to_string(joined.first) + " instead of " + std::to_string(wanted),
+           {.index = wanted});
   };
   const Number recent = joined.last - std::min(joined.last, config_.shown_messages) + 1;
   const bool is_same_log = join.log.value_or(joined.log) == joined.log;
@@ -232,8 +235,10 @@ std::uint64_t Rules::waiting_at(core::NodeId node) const {
 /// Checked as it leaves the broker, because the reason may be gone when it reaches the client.
 void Rules::check_broker_rejection(const Refused& refused) {
   const auto wrong = [&](const std::string& why) {
-    report(Rule::truthful_responses, "the broker rejected " + id_label(refused.id) + " with " +
-                                         sim::to_text(refused.reason) + ", but " + why);
+    report(Rule::truthful_responses,
+           "the broker rejected " + id_label(refused.id) + " with " + sim::to_text(refused.reason) +
+               ", but " + why,
+           {.key = refused.room});
   };
   const auto require_limit = [&](std::uint64_t count, std::uint64_t limit, const char* what) {
     if (count < limit) wrong(std::to_string(count) + " of " + std::to_string(limit) + what);

@@ -44,8 +44,9 @@ void ScriptedChat::step(core::NodeId node, const Input& input) {
   for (const auto& sent : ready.messages) {
     in_flight_.push_back({node.value, sent.to.value, sent.message});
   }
-  for (const auto& reply : ready.replies) on_reply(reply);
-  for (const auto& push : ready.pushes) on_push(push);
+  outputs_.each(sim::OutputKind::reply, ready.replies, [&](const auto& reply) { on_reply(reply); });
+  outputs_.each(sim::OutputKind::push, ready.pushes,
+                [&](const auto& push, core::SessionId) { on_push(push); });
   for (const core::SessionId session : ready.closes) on_close(node, session);
   const core::Violation broken = host.core->check_invariants(true);
   if (broken && !is_over()) fail({"invariants", label(node) + ": " + *broken});
@@ -64,7 +65,8 @@ void ScriptedChat::on_reply(const core::Reply<Protocol>& reply) {
     if (expected_ == refused->reason || closable_.contains(reply.session)) return;
     promises_.report(Violation{Rule::truthful_responses,
                                label(name->second, reply.session) + " was rejected in " +
-                                   refused->room + " with " + sim::to_text(refused->reason)});
+                                   refused->room + " with " + sim::to_text(refused->reason),
+                               {.rejected = outputs_.current(), .key = refused->room}});
   }
 }
 
@@ -80,10 +82,12 @@ void ScriptedChat::on_close(core::NodeId node, core::SessionId session) {
 void ScriptedChat::on_push(const core::Push<Protocol>& push) {
   const auto* presence = std::get_if<Presence>(&push.event);
   if (presence == nullptr) return;
-  user_lists_ += push.sessions.size();
+  ++user_lists_;
   if (!is_presence_steady_) return;
-  promises_.report(Violation{Rule::presence, "the user list of " + presence->room + " changed to " +
-                                                 label(*presence) + " although nobody had left"});
+  promises_.report(Violation{Rule::presence,
+                             "the user list of " + presence->room + " changed to " +
+                                 label(*presence) + " although nobody had left",
+                             {.rejected = outputs_.current(), .key = presence->room}});
 }
 
 /// False if nothing is left to do at this time.
@@ -164,7 +168,7 @@ std::uint64_t ScriptedChat::messages_on_disk() const {
 }
 
 void ScriptedChat::expect(bool holds, Rule rule, const std::string& otherwise) {
-  if (!holds && !is_over()) promises_.report(Violation{rule, otherwise});
+  if (!holds && !is_over()) promises_.report(Violation{rule, otherwise, {.observed = otherwise}});
 }
 
 void ScriptedChat::expect_at_most(std::uint64_t count, std::uint64_t limit,
@@ -233,7 +237,8 @@ void ScriptedChat::expect_no_pending_requests() {
     if (is_over() || !names_.contains(session)) continue;
     promises_.report(
         Violation{Rule::limits,
-                  "a request from " + label(names_.at(session), session) + " did not time out"});
+                  "a request from " + label(names_.at(session), session) + " did not time out",
+                  {.is_overdue = true}});
   }
 }
 
@@ -262,7 +267,7 @@ void ScriptedChat::finish_writes(core::Lane lane, std::size_t count) {
 
 void ScriptedChat::crash(core::NodeId node) {
   if (is_over()) return;
-  note(label(node) + " lost power");
+  note(label(node) + " lost power", sim::Moment::Kind::crash, node.value);
   hosts_.at(node.value).crash();
   promises_.on_crash(node);
   narrator_.on_crash(node);

@@ -129,6 +129,7 @@ class ScriptedChat : public sim::CheckedCluster<Protocol, ScriptedNode, Promises
   std::map<std::string, Number> acknowledged_;               // the last in each room
   std::optional<Result> response_;                           // to the latest request
   std::optional<Refusal> expected_;
+  sim::Outputs outputs_;
   std::uint64_t sessions_ = 0;
   std::uint64_t requests_ = 0;
   std::uint64_t drafts_ = 0;

@@ -58,7 +58,8 @@ class ChatChecker final : public sim::FromOutside<AnyChat, Client, Promises> {
   void note(const Violation& violation) {
     if (!noted().empty()) return;
     const sim::Promise& promise = all_promises.at(std::to_underlying(guarantee_of(violation.rule)));
-    noted_.push_back({std::string(promise.name), finding_of(violation)});
+    noted_.push_back(finding_of(violation));
+    noted_.back().checker = promise.name;
   }
 
   bool checks_clients_;

@@ -54,16 +54,21 @@ std::optional<Violation> Storage::on_start(core::NodeId node,
     return written.log_of(room) == before.durable.log_of(room);
   };
   std::optional<std::string> lost;
+  sim::Evidence evidence;
   for (const auto& [room, ids] : before.durable.messages) {
-    if (!lost && is_comparable(room)) lost = lost_message(room, ids, disk.durable.ids_in(room));
+    if (lost || !is_comparable(room)) continue;
+    lost = lost_message(room, ids, disk.durable.ids_in(room));
+    evidence.key = room;
   }
   for (const auto& [room, log] : before.durable.room_logs) {
-    if (!lost && is_comparable(room)) lost = lost_deletion(room, written, disk.durable);
+    if (lost || !is_comparable(room)) continue;
+    lost = lost_deletion(room, written, disk.durable);
+    evidence.key = room;
   }
   disk.version += before.version + 1;
   disk.is_rolled_back = before.is_rolled_back || lost || disk.durable.log != before.durable.log;
   if (!lost) return {};
-  return Violation{Rule::durability, label(node) + " restarted " + *lost};
+  return Violation{Rule::durability, label(node) + " restarted " + *lost, evidence};
 }
 
 std::optional<std::string> Storage::lost_message(const std::string& room, const Ids& before,
@@ -109,7 +114,8 @@ std::optional<Violation> Storage::on_write(core::NodeId node, const core::Write<
     if (disk.emptied.erase(message->room) == 0 || message->number == 1) continue;
     return Violation{Rule::clean_reset,
                      label(node) + " wrote " + label(message->room, message->number) +
-                         " right after that room's deletion, instead of starting again at 1"};
+                         " right after that room's deletion, instead of starting again at 1",
+                     {.key = message->room}};
   }
   return {};
 }
@@ -192,9 +198,10 @@ std::optional<Violation> Storage::check_at_broker(const std::string& room, Numbe
   if (found == ids.end() ? number <= last : found->second == id) return {};
   const std::string actual = found == ids.end() ? " ends at " + std::to_string(last)
                                                 : " has " + id_label(found->second) + " there";
-  return Violation{Rule::clean_reset, "a client was told that " + id_label(id) + " is " +
-                                          label(room, number) + ", but " + log_label(log) +
-                                          " on the broker's disk" + actual};
+  return Violation{Rule::clean_reset,
+                   "a client was told that " + id_label(id) + " is " + label(room, number) +
+                       ", but " + log_label(log) + " on the broker's disk" + actual,
+                   {.key = room, .index = number}};
 }
 
 std::vector<Number> Storage::numbers_on(core::NodeId node, const std::string& room) const {

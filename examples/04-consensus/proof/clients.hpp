@@ -11,6 +11,7 @@
 
 #include "client.hpp"
 #include "kv_history.hpp"
+#include "rule.hpp"
 #include "sim/system.hpp"
 
 namespace raft {
@@ -54,5 +55,11 @@ class Clients {
   std::set<std::pair<sim::ClientId, std::uint64_t>> fresh_;
   std::map<sim::ClientId, Attempts> attempts_;
 };
+
+inline sim::Finding finding_of(const kv::History::Contradiction& found) {
+  return finding_of(
+      Rule::linearizability, found.what,
+      {.key = found.key, .observed = "the clients' history is checked", .until = found.until});
+}
 
 }  // namespace raft

@@ -74,11 +74,12 @@ TEST_F(RaftNarrator, ShowsTheNamedKeyUpToTheContradiction) {
   write(put("key-0", "a"), Executed{kv::Stored{1}});
   write(put("key-1", "b"), Executed{kv::Stored{2}});
   write(put("key-0", "c"), Executed{kv::Stored{3}});
-  EXPECT_EQ(events(finding_of(Rule::linearizability, "get(key-0) [1.500s to 2.500s]")),
+  EXPECT_EQ(events(finding_of(Rule::linearizability, "",
+                              {.key = "key-0", .until = now_ - std::chrono::seconds(1)})),
             "  1.000s  node 1 became leader of term 1\n"
             "  1.000s  node 1 logged index 1: put(key-0, \"a\") as write 1 of session 5\n"
             "  1.000s  node 1 answered put(key-0, \"a\") with \"stored as version 1\"\n"
-            "          ^ goes wrong here\n");
+            "          ^ noticed here\n");
 }
 
 TEST_F(RaftNarrator, TellsWhichAcknowledgmentsWereReceived) {
@@ -95,12 +96,12 @@ TEST_F(RaftNarrator, TellsWhichAcknowledgmentsWereReceived) {
 
 TEST_F(RaftNarrator, CountsRepeatedRejections) {
   for (int i = 0; i < 3; ++i) write(put("key-0", "a"), Refused{Refusal::no_leader});
-  EXPECT_EQ(events({"liveness", ""}),
+  EXPECT_EQ(events({"liveness", "", {}, {.is_overdue = true}}),
             "  1.000s  node 1 became leader of term 1\n"
             "  3.000s  node 1 answered 3 requests with a rejection (no_leader)\n"
             "  3.000s  the deadline passed\n"
-            "          ^ goes wrong here\n");
-  EXPECT_NE(narrator_.account({"liveness", ""}).reading, "");
+            "          ^ noticed here\n");
+  EXPECT_NE(narrator_.account({"liveness", "", {}, {.is_overdue = true}}).reading, "");
 }
 
 }  // namespace

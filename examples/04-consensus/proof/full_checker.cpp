@@ -39,18 +39,14 @@ void FullChecker::on_ready(core::Instant, core::NodeId node, const Ready& ready,
   invariants_.end_turn(node);
   take(invariants_);
   for (const Rules::Violation& violation : rules_.on_output(node, ready)) {
-    const sim::Finding finding = finding_of(violation.rule, violation.what);
-    broken(finding.checker, finding.what);
+    broken(finding_of(violation.rule, violation.what, violation.evidence));
   }
   if (const auto& finding = found()) noted_ = {*finding};
 }
 
 std::optional<sim::Finding> FullChecker::at_end(core::Instant, Cores) {
   if (is_leader_restored_) return found();
-  if (const auto wrong = clients_.history().what_is_wrong()) {
-    const sim::Finding finding = finding_of(Rule::linearizability, *wrong);
-    broken(finding.checker, finding.what);
-  }
+  if (const auto wrong = clients_.history().contradiction()) broken(finding_of(*wrong));
   return found();
 }
 

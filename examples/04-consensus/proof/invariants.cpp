@@ -13,9 +13,9 @@ core::NodeId Invariants::Step::sender() const {
 }
 
 void Invariants::report(Rule rule, const Step& step, const std::string& what) {
-  const sim::Finding finding = finding_of(
-      rule, label(step.raft.self()) + ", in " + label(step.raft.current_term()) + ", " + what);
-  broken(finding.checker, finding.what);
+  broken(finding_of(
+      rule, label(step.raft.self()) + ", in " + label(step.raft.current_term()) + ", " + what,
+      {.observed = "the state of " + label(step.raft.self()) + " is checked"}));
 }
 
 void Invariants::check(const Step& step) {

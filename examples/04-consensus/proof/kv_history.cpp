@@ -209,50 +209,59 @@ std::string History::describe_call(std::size_t number) const {
 
 /// The two calls that made narrow() fail: the one with the earlier place began after the other
 /// had returned.
-std::string History::describe_misorder() const {
+History::Contradiction History::describe_misorder() const {
   const std::vector<Deed> all = deeds();
   for (const Deed& late : all) {
     const std::optional<Place> place = place_of(late);
     for (const Deed& early : all) {
       if (!place || early.key != late.key || place_of(early) <= place) continue;
       if (early.returned >= late.called) continue;
-      return "the versions of " + late.key +
-             " contradict the order of the requests: " + describe_call(late.call) +
-             ", but before it began, " + describe_call(early.call);
+      return {"the versions of " + late.key + " contradict the order of the requests: " +
+                  describe_call(late.call) + ", but before it began, " + describe_call(early.call),
+              late.key, late.returned.value_or(core::Instant::max())};
     }
   }
   core::fail("narrow() fails only for such a pair");
 }
 
 /// The first response that no order explains, and what it contradicts. `deeds` are of one key.
-std::string History::describe_offence(const std::vector<Deed>& deeds) const {
+History::Contradiction History::describe_offence(const std::vector<Deed>& deeds) const {
   constexpr std::uint64_t max_configurations = 10'000;  // shrinking repeats this many times
   constexpr std::size_t max_shown = 2;
   check::Offence offence = check::find_offence(operations_of(deeds), {max_configurations, {}});
   const Deed& last = deeds[static_cast<std::size_t>(offence.back())];
+  core::Instant until;
+  for (const std::uint64_t cited : offence) {
+    until = std::max(until,
+                     calls_[deeds[static_cast<std::size_t>(cited)].call].returned.value_or(until));
+  }
   offence.pop_back();
   std::string sentence = "no order of the operations explains why " + describe_call(last.call);
   if (const auto text = repeated_append(last.action, deeds)) {
-    return sentence + ": it contains " + raft::value_label(*text) +
-           " twice, but that was appended once";
+    return {sentence + ": it contains " + raft::value_label(*text) +
+                " twice, but that was appended once",
+            last.key, until};
   }
-  if (offence.empty()) return sentence + ": no accepted write leads to that result";
+  if (offence.empty())
+    return {sentence + ": no accepted write leads to that result", last.key, until};
   const std::size_t first = offence.size() - std::min(offence.size(), max_shown);
   for (std::size_t i = first; i < offence.size(); ++i) {
     sentence += i == first ? ", given that " : " and ";
     sentence += describe_call(deeds[static_cast<std::size_t>(offence[i])].call);
   }
-  return first == 0 ? sentence : sentence + " (and " + std::to_string(first) + " more)";
+  return {first == 0 ? sentence : sentence + " (and " + std::to_string(first) + " more)", last.key,
+          until};
 }
 
-std::optional<std::string> History::what_is_wrong() const {
-  if (auto wrong = two_values()) return wrong;
+std::optional<History::Contradiction> History::contradiction() const {
+  if (auto wrong = two_values()) return Contradiction{*wrong};
   std::vector<Deed> all = deeds();
   if (!narrow(all)) return describe_misorder();
   const check::Result result = check::check_linearizable<check::KeyValue>(operations_of(all));
   if (result.verdict == check::Verdict::linearizable) return {};
   if (result.verdict == check::Verdict::undecided) {
-    return "the linearizability check of " + result.key + " reached its search limit";
+    return Contradiction{"the linearizability check of " + result.key + " reached its search limit",
+                         result.key};
   }
   std::erase_if(all, [&](const Deed& deed) { return deed.key != result.key; });
   return describe_offence(all);

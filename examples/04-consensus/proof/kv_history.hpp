@@ -44,8 +44,14 @@ class History {
   /// A key that was told to have two values of one version, in a sentence.
   std::optional<std::string> two_values() const;
 
-  /// Empty when all of it can be; else what cannot, in a sentence.
-  std::optional<std::string> what_is_wrong() const;
+  struct Contradiction {
+    std::string what;
+    std::string key = {};
+    core::Instant until = core::Instant::max();  // when the last call that it cites returned
+  };
+
+  /// None if the history is linearizable.
+  std::optional<Contradiction> contradiction() const;
 
   void add_to(core::Digest& digest) const;
 
@@ -71,8 +77,8 @@ class History {
   };
 
   std::string describe_call(std::size_t number) const;
-  std::string describe_misorder() const;
-  std::string describe_offence(const std::vector<Deed>& deeds) const;
+  Contradiction describe_misorder() const;
+  Contradiction describe_offence(const std::vector<Deed>& deeds) const;
   std::optional<Place> place_of(const Deed& deed) const;
   bool narrow(std::vector<Deed>& deeds) const;
   std::optional<std::string> see_values(Values& values) const;

@@ -2,8 +2,6 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
-#include <chrono>
 #include <iterator>
 #include <utility>
 
@@ -15,8 +13,7 @@ namespace raft {
 
 namespace {
 
-/// Followed by the result, so that each kind of failure is counted separately.
-constexpr std::string_view failure_topic = "failure: ";
+using Kind = sim::Moment::Kind;
 
 /// As a follower would: a conflicting entry takes those after it along.
 void place_entry(std::vector<Term>& log, Position entry) {
@@ -43,6 +40,7 @@ std::string arrow_label(const Message& message) {
           },
           [&](const Appended& one) { return "has up to " + index_label(one.match_index) + term; },
           [&](const Mismatch& one) { return "mismatch at " + index_label(one.prev_log_index); },
+          [&](const Stale&) { return "rejection" + term; },
           [&](const InstallSnapshot&) { return "InstallSnapshot" + term; },
           [](const auto&) { return std::string(); },
       },
@@ -68,43 +66,12 @@ std::optional<std::string> configuration_in(const Record& record) {
   return {};
 }
 
-/// The first index that a violation names; 0 if it names none.
-Index index_named_in(std::string_view violation) {
-  Index index = 0;
-  for (const std::string_view word : {"entry ", "index "}) {
-    const std::size_t at = violation.find(word);
-    if (at == std::string_view::npos) continue;
-    std::from_chars(violation.data() + at + word.size(), violation.data() + violation.size(),
-                    index);
-  }
-  return index;
-}
-
-/// The end of the latest operation that a violation names, as in "[1.000s to 1.250s]".
-core::Instant end_named_in(std::string_view violation) {
-  std::int64_t latest_ms = -1;
-  for (auto at = violation.find("s to "); at != std::string_view::npos;
-       at = violation.find("s to ", at + 1)) {
-    std::string digits(violation.substr(at, violation.find(']', at) - at).substr(5));
-    std::erase(digits, '.');
-    std::int64_t ms = -1;
-    std::from_chars(digits.data(), digits.data() + digits.size(), ms);
-    latest_ms = std::max(latest_ms, ms);
-  }
-  if (latest_ms < 0) return core::Instant::max();
-  return core::Instant(std::chrono::milliseconds(latest_ms + 1));
-}
-
-bool breaks(const std::string& violation, Rule rule) {
-  return violation.starts_with(violation_of(rule, ""));
-}
-
 }  // namespace
 
 // ---- Collecting events --------------------------------------------------------------------------
 
-void Narrator::note(core::Instant at, const std::string& sentence) {
-  events_.push_back({at, {}, sentence, {}});
+void Narrator::note(const sim::Moment& note) {
+  events_.push_back({note.at, {}, note.text, {}, 1, {}, {}, note.kind, note.node});
 }
 
 /// Between two lasting events, only a node's latest progress on each topic is kept.
@@ -153,10 +120,16 @@ void Narrator::on_response(core::NodeId node, const RequestKey& key, const Resul
   const bool has_failed =
       std::holds_alternative<Refused>(result) || std::holds_alternative<Unknown>(result);
   if (has_failed ? replicas_[node].role != "leader" : std::get<0>(key) != core::NodeId{}) return;
-  add(node, sentence, has_failed ? std::string(failure_topic) + result_label(result) : "reply");
+  add(node, sentence, has_failed ? result_label(result) : "reply");
+  if (has_failed) events_.back().failure = result_label(result);
   if (std::get<0>(key) == core::NodeId{}) {
-    events_.back().arrows = {
-        {sim::id_of(node), sim::id_of(clients_[{std::get<1>(key)}]), sentence, now_}};
+    events_.back().arrows = {{sim::id_of(node),
+                              sim::id_of(clients_[{std::get<1>(key)}]),
+                              sentence,
+                              now_,
+                              now_,
+                              {outputs_.origin()}}};
+    last_turn_.push_back({now_, label(node) + " " + sentence, Kind::reply, events_.back().arrows});
   }
   if (const auto* read = std::get_if<ClientQuery>(&command); read && !has_failed) {
     details_.push_back({events_.back(), read->query.key});
@@ -191,6 +164,7 @@ void Narrator::on_restart(core::NodeId node, const core::Recovered<Protocol>& re
       state.voted_for.value == 0 ? "no vote" : "vote for " + label(state.voted_for);
   add(node, "restarted; on disk: " + label(self.term) + ", " + vote + ", log up to " +
                 index_label(self.log.size()));
+  events_.back().kind = Kind::start;
 }
 
 /// Messages are described when they are sent. Only late and duplicate ones are described again.
@@ -236,6 +210,7 @@ void Narrator::on_receive(core::NodeId node, core::NodeId from, const Message& m
 
 void Narrator::on_output(core::Instant at, core::NodeId node, const core::Ready<Protocol>& ready) {
   now_ = at;
+  last_turn_.clear();
   for (const auto& write : ready.writes) {
     if (write.lane == core::Lane::control) on_write(node, write.records);
     for (const Record& record : write.records) {
@@ -248,17 +223,20 @@ void Narrator::on_output(core::Instant at, core::NodeId node, const core::Ready<
     }
   }
   std::string drawn;  // the label of the last event's arrows, which a broadcast adds to
-  for (const auto& sent : ready.messages) {
+  outputs_.each(sim::OutputKind::message, ready.messages, [&](const core::Send<Protocol>& sent) {
     const std::uint64_t before = added_;
     on_send(node, sent.to, sent.message);
     const std::string words = arrow_label(sent.message);
+    const sim::Arrow arrow{sim::id_of(node),   sim::id_of(sent.to), words, at, {},
+                           {outputs_.origin()}};
+    last_turn_.push_back(
+        {at, label(node) + " sent " + label(sent.to) + ": " + words, Kind::message, {arrow}});
     if (added_ != before) drawn = words;
-    if (words.empty() || words != drawn) continue;
-    events_.back().arrows.push_back({sim::id_of(node), sim::id_of(sent.to), words, at, {}});
-  }
-  for (const auto& reply : ready.replies) {
+    if (!words.empty() && words == drawn) events_.back().arrows.push_back(arrow);
+  });
+  outputs_.each(sim::OutputKind::reply, ready.replies, [&](const core::Reply<Protocol>& reply) {
     on_response(node, {{}, reply.session.value, reply.request.value}, reply.result);
-  }
+  });
 }
 
 void Narrator::on_played(core::NodeId node, core::NodeId to, const Message& message) {
@@ -388,8 +366,8 @@ std::vector<Narrator::Event> Narrator::events_with_receipts() const {
 
 /// Replaces the routine of replication with the operations on the key that the violation names, or
 /// on all keys if it names none.
-std::vector<Narrator::Event> Narrator::events_about_contents(const std::string& violation) const {
-  const bool is_history = breaks(violation, Rule::linearizability);
+std::vector<Narrator::Event> Narrator::events_about_contents(const sim::Finding& finding) const {
+  const bool is_history = breaks(finding, Rule::linearizability);
   std::vector<Event> events = events_with_receipts();
   std::erase_if(events, [&](const Event& event) {
     return !event.topic.empty() && event.topic != "overwrite" && event.topic != "snapshot" &&
@@ -397,24 +375,25 @@ std::vector<Narrator::Event> Narrator::events_about_contents(const std::string& 
   });
   for (const auto& [event, key] : details_) {
     if (event.topic == (is_history ? "chunk" : "reply")) continue;
-    if (!violation.contains("key-") || violation.contains(key)) {
+    if (key.empty() || finding.evidence.key.empty() || finding.evidence.key == key) {
       events.push_back({event.at, event.nodes, event.sentence, {}, 1, {}, event.arrows});
     }
   }
-  const core::Instant end = end_named_in(violation);
-  std::erase_if(events, [&](const Event& event) { return event.at >= end; });
+  std::erase_if(events, [&](const Event& event) { return event.at > finding.evidence.until; });
   std::ranges::stable_sort(events, {}, &Event::at);
   return events;
 }
 
 /// Joins equal sentences of different nodes. If there are too many, drops the oldest routine ones.
-std::vector<sim::Moment> Narrator::moments(const std::vector<Event>& events) {
+std::vector<sim::Moment> Narrator::moments(const std::vector<Event>& events,
+                                           sim::OutputId rejected) {
   constexpr auto routine = std::to_array<std::string_view>({"append", "refusal", "reply"});
   constexpr std::ptrdiff_t screen = 24;
   constexpr std::size_t always_shown = 8;
   std::vector<Event> joined;
   for (const Event& event : events) {
-    if (joined.empty() || event.nodes.empty() || joined.back().sentence != event.sentence) {
+    if (joined.empty() || event.nodes.empty() || joined.back().sentence != event.sentence ||
+        sim::shows(event.arrows, rejected)) {
       joined.push_back(event);
     } else if (std::ranges::count(joined.back().nodes, event.nodes.front()) == 0) {
       joined.back().nodes.push_back(event.nodes.front());
@@ -422,33 +401,31 @@ std::vector<sim::Moment> Narrator::moments(const std::vector<Event>& events) {
     }
   }
   std::ptrdiff_t excess = std::ssize(joined) - screen;
-  using Kind = sim::Moment::Kind;
   std::vector<sim::Moment> all;
   for (std::size_t i = 0; i < joined.size(); ++i) {
     Event& event = joined[i];
-    const bool is_failure = event.topic.starts_with(failure_topic);
+    const bool is_failure = !event.failure.empty();
     const bool is_routine = is_failure || std::ranges::count(routine, event.topic) > 0;
     if (is_failure && event.times > 1) {
-      event.sentence = "answered " + std::to_string(event.times) + " requests with " +
-                       event.topic.substr(failure_topic.size());
+      event.sentence =
+          "answered " + std::to_string(event.times) + " requests with " + event.failure;
     }
     if (is_routine && i + always_shown < joined.size() && excess-- > 0) continue;
     std::ranges::stable_sort(event.nodes);
     const std::string subject = event.nodes.empty() ? "" : sim::node_list(event.nodes) + " ";
-    const Kind kind = event.arrows.empty() ? Kind::note : Kind::message;
-    all.push_back({event.at, subject + event.sentence, event.nodes.empty() ? Kind::fault : kind,
-                   event.arrows});
+    all.push_back({event.at, subject + event.sentence,
+                   event.arrows.empty() ? event.kind : Kind::message, event.arrows,
+                   event.nodes.size() == 1 ? sim::id_of(event.nodes[0]) : event.lane});
   }
   return all;
 }
 
-/// Up to twelve indexes, around the one that the violation names.
-void Narrator::add_logs(const std::string& violation, sim::Report& report) const {
+/// Up to twelve indexes, around that index, or the last twelve for index 0.
+void Narrator::add_logs(Index around, sim::Report& report) const {
   constexpr Index width = 12;
   Index last = 0;
   for (const auto& [node, self] : replicas_) last = std::max<Index>(last, self.log.size());
-  const Index named = index_named_in(violation);
-  if (named > 0 && named < last) last = std::min(last, std::max(width, named + width / 3));
+  if (around > 0 && around < last) last = std::min(last, std::max(width, around + width / 3));
   const Index first = last > width ? last - width + 1 : 1;
   report.subject = std::string("The logs, as ") +
                    (has_disks_ ? "written" : "sent or acknowledged") +
@@ -471,21 +448,19 @@ void Narrator::add_logs(const std::string& violation, sim::Report& report) const
 
 sim::Account Narrator::account(const sim::Finding& finding) const {
   sim::Report report;
-  const bool is_about_contents = breaks(finding.what, Rule::linearizability) ||
-                                 breaks(finding.what, Rule::same_state) ||
-                                 breaks(finding.what, Rule::exactly_once);
+  const bool is_about_contents = breaks(finding, Rule::linearizability) ||
+                                 breaks(finding, Rule::same_state) ||
+                                 breaks(finding, Rule::exactly_once);
   report.events =
-      moments(is_about_contents ? events_about_contents(finding.what) : events_with_receipts());
-  add_logs(finding.what, report);
-  // For the shipped core, the simulator itself reports a missed deadline, and names no rule.
-  const bool is_overdue = finding.checker == "liveness";
-  if (is_overdue || breaks(finding.what, Rule::election_liveness) ||
-      breaks(finding.what, Rule::replication_liveness)) {
-    report.miss_deadline(now_);
-  }
+      moments(is_about_contents ? events_about_contents(finding) : events_with_receipts(),
+              finding.evidence.rejected);
+  add_logs(finding.evidence.index, report);
+  report.mark(finding.evidence, now_, last_turn_);
   sim::Account account = report.account(finding, now_);
-  sim::cite_rule(rule_texts(), is_overdue ? finding_of(Rule::replication_liveness, "") : finding,
-                 account);
+  // For the shipped core, the simulator itself reports a missed deadline, and names no rule.
+  const sim::Finding cited =
+      finding.checker == "liveness" ? finding_of(Rule::replication_liveness, "") : finding;
+  sim::cite_rule(rule_texts(), cited.evidence.rule, account);
   return account;
 }
 

@@ -22,12 +22,12 @@ class Narrator {
   void on_input(core::Instant at, core::NodeId node, const core::Input<Protocol>& input);
   void on_output(core::Instant at, core::NodeId node, const core::Ready<Protocol>& ready);
   /// A fault, or a step of a script.
-  void note(core::Instant at, const std::string& sentence);
+  void note(const sim::Moment& note);
   /// A message of a node that a unit test plays. Only such messages show that node's log.
   void on_played(core::NodeId node, core::NodeId to, const Message& message);
 
   sim::Account account(const sim::Finding& finding) const;
-  void add_logs(const std::string& violation, sim::Report& report) const;
+  void add_logs(Index around, sim::Report& report) const;
 
  private:
   /// A granted vote (index 0) or an acknowledgment.
@@ -45,6 +45,9 @@ class Narrator {
     std::uint64_t times = 1;  // including those that it replaced
     std::optional<Support> support = {};
     std::vector<sim::Arrow> arrows = {};
+    sim::Moment::Kind kind = sim::Moment::Kind::note;
+    std::string lane = {};     // of a note
+    std::string failure = {};  // the result of a request that failed
   };
 
   /// An event that is shown only if the violation is about the contents of the store.
@@ -77,12 +80,14 @@ class Narrator {
   void on_request(core::NodeId node, const RequestKey& key, const Command& command);
   void on_response(core::NodeId node, const RequestKey& key, const Result& result);
   std::vector<Event> events_with_receipts() const;
-  std::vector<Event> events_about_contents(const std::string& violation) const;
-  static std::vector<sim::Moment> moments(const std::vector<Event>& events);
+  std::vector<Event> events_about_contents(const sim::Finding& finding) const;
+  static std::vector<sim::Moment> moments(const std::vector<Event>& events, sim::OutputId rejected);
   bool has_disk(core::NodeId node) const { return has_disks_ && !played_.contains(node); }
 
   core::Instant now_;
   std::vector<Event> events_;
+  sim::Outputs outputs_;
+  std::vector<sim::Moment> last_turn_;  // an event for each of its outputs
   std::vector<Detail> details_;
   std::uint64_t added_ = 0;  // events, including those that were replaced
   std::map<core::SessionId, sim::ClientId> clients_;

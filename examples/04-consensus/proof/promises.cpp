@@ -16,10 +16,10 @@ void Promises::on_ready(core::NodeId node, const core::Ready<Protocol>& ready) {
                                    Guarantee::survives_restart};
   for (const Rules::Violation& violation : rules_.on_output(node, ready)) {
     // Entries from a deposed leader endanger the log, not the election.
-    const bool is_about_log =
-        violation.what.contains(" accepted entries ") && is_judged(Guarantee::linearizable);
+    const bool is_about_log = violation.rule == Rule::term_check && violation.is_acknowledgment &&
+                              is_judged(Guarantee::linearizable);
     blame(is_about_log ? Guarantee::linearizable : by_group.at(std::to_underlying(violation.group)),
-          violation_of(violation.rule, violation.what));
+          finding_of(violation.rule, violation.what, violation.evidence));
   }
 }
 
@@ -44,9 +44,9 @@ bool Promises::is_led() const {
 // ---- The verdict --------------------------------------------------------------------------------
 
 /// After a restart, breaking any promise also breaks the one that says that they all still hold.
-void Promises::blame(Guarantee guarantee, const std::string& what) {
-  broken(guarantee, what);
-  if (has_restarted_) broken(Guarantee::survives_restart, what);
+void Promises::blame(Guarantee guarantee, const sim::Finding& finding) {
+  broken(guarantee, finding);
+  if (has_restarted_) broken(Guarantee::survives_restart, finding);
 }
 
 std::optional<std::string> Promises::unserved() const {
@@ -57,15 +57,15 @@ std::optional<std::string> Promises::unserved() const {
 void Promises::on_overdue() {
   const Guarantee what = is_led() ? Guarantee::changes_made : Guarantee::leader_again;
   const Rule rule = is_led() ? Rule::replication_liveness : Rule::election_liveness;
-  blame(what,
-        violation_of(rule, "long after the faults ended, " + unserved().value_or("all is well")));
+  blame(what, finding_of(rule, "long after the faults ended, " + unserved().value_or("all is well"),
+                         {.is_overdue = true}));
   at_end();
 }
 
 void Promises::at_end() {
   if (!is_judged(Guarantee::linearizable)) return;
-  if (const auto wrong = clients_.history().what_is_wrong()) {
-    blame(Guarantee::linearizable, violation_of(Rule::linearizability, *wrong));
+  if (const auto wrong = clients_.history().contradiction()) {
+    blame(Guarantee::linearizable, finding_of(*wrong));
   }
 }
 

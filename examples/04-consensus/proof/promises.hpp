@@ -66,7 +66,7 @@ class Promises final : public sim::Promises<Protocol, ClientProtocol, Guarantee,
   void add_to(core::Digest& digest) const override;
 
  private:
-  void blame(Guarantee guarantee, const std::string& what);
+  void blame(Guarantee guarantee, const sim::Finding& finding);
   bool is_led() const;
 
   std::uint64_t nodes_;

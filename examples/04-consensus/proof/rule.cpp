@@ -207,13 +207,15 @@ std::vector<sim::RuleText> rule_texts() {
   return texts;
 }
 
-sim::Finding finding_of(Rule rule, const std::string& sentence) {
-  return {std::string(all_rules.at(std::to_underlying(rule)).checker),
-          violation_of(rule, sentence)};
+sim::Finding finding_of(Rule rule, const std::string& sentence, sim::Evidence evidence) {
+  const NamedRule& named = all_rules.at(std::to_underlying(rule));
+  sim::Finding finding = sim::finding_under(named.text, sentence, std::move(evidence));
+  finding.checker = named.checker;
+  return finding;
 }
 
-std::string violation_of(Rule rule, const std::string& sentence) {
-  return std::string(all_rules.at(std::to_underlying(rule)).text.name) + ": " + sentence;
+bool breaks(const sim::Finding& finding, Rule rule) {
+  return finding.evidence.rule == all_rules.at(std::to_underlying(rule)).text.name;
 }
 
 std::optional<Term> sender_term(const Message& message) {

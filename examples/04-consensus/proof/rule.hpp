@@ -62,10 +62,9 @@ enum class Rule : std::uint8_t {
 std::vector<sim::RuleText> rule_texts();
 
 /// A violation as raft_sim reports it, under the rule's short name.
-sim::Finding finding_of(Rule rule, const std::string& sentence);
+sim::Finding finding_of(Rule rule, const std::string& sentence, sim::Evidence evidence = {});
 
-/// "RULE NAME: sentence".
-std::string violation_of(Rule rule, const std::string& sentence);
+bool breaks(const sim::Finding& finding, Rule rule);
 
 /// An entry of a log. The greater of two last entries belongs to the more up-to-date log.
 struct Position {

@@ -24,14 +24,14 @@ bool covers_vote(const core::Recovered<Protocol>& disk, Term term, core::NodeId 
 
 }  // namespace
 
-void Rules::report(Rule rule, const std::string& what) {
+void Rules::report(Rule rule, const std::string& what, Index index) {
   Group group = Group::election;
   if (rule >= Rule::leader_append_only) group = Group::log;
   if (rule >= Rule::persist_before_replying) group = Group::disk;
   const bool is_consequence = !violated_.empty() && *violated_.begin() <= group;
   if (is_consequence) return;
   violated_.insert(group);
-  new_violations_.push_back({group, rule, what});
+  new_violations_.push_back({group, rule, what, {.rejected = outputs_.current(), .index = index}});
 }
 
 bool Rules::leads(core::NodeId node, Term term) const {
@@ -153,14 +153,18 @@ std::vector<Rules::Violation> Rules::on_output(core::NodeId node,
     return has_fixed_members_ && !violated_.contains(Group::election) &&
            !violated_.contains(Group::log);
   };
-  for (const core::Send<Protocol>& sent : ready.messages) {
+  outputs_.each(sim::OutputKind::message, ready.messages, [&](const core::Send<Protocol>& sent) {
+    const std::size_t before = new_violations_.size();
     if (const auto term = sender_term(sent.message)) check_term(node, *term);
     check_election(node, sent);
     if (logs_are_valid()) check_log(node, sent);
-  }
-  for (const core::Reply<Protocol>& reply : ready.replies) {
+    for (std::size_t i = before; i < new_violations_.size(); ++i) {
+      new_violations_[i].is_acknowledgment = is_one_of<Appended>(sent.message);
+    }
+  });
+  outputs_.each(sim::OutputKind::reply, ready.replies, [&](const core::Reply<Protocol>& reply) {
     if (logs_are_valid()) check_reply(node, reply);
-  }
+  });
   if (process.unsynced.empty()) {
     process.minimum_term = process.announced_term;
     process.must_accept.reset();

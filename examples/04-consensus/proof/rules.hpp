@@ -27,6 +27,8 @@ class Rules {
     Group group;
     Rule rule;
     std::string what;
+    sim::Evidence evidence;
+    bool is_acknowledgment = false;  // the rejected output
   };
 
   Rules(std::uint32_t nodes, const MachineLimits& limits)
@@ -100,7 +102,7 @@ class Rules {
   };
 
   // rules.cpp: dispatch, terms and elections.
-  void report(Rule rule, const std::string& what);
+  void report(Rule rule, const std::string& what, Index index = 0);
   bool is_majority(std::size_t count) const { return count > size_ / 2; }
   bool leads(core::NodeId node, Term term) const;
   void on_receive(core::NodeId node, core::NodeId from, const Message& message);
@@ -146,6 +148,7 @@ class Rules {
   bool has_sessions_ = false;  // then an entry may be a duplicate, and machine_ cannot tell
   bool needs_bootstrap_ = false;
   std::set<core::NodeId> lost_data_;
+  sim::Outputs outputs_;
   std::set<Group> violated_;
   std::vector<Violation> new_violations_;
 };

@@ -66,13 +66,14 @@ void Rules::check_commit(core::NodeId node, Term term, Index index) {
   const std::vector<core::NodeId> replicas = replicas_of(node, term, index);
   if (is_majority(replicas.size())) {
     return report(Rule::current_term_commit,
-                  claim + " before a majority had any entry of " + label(term));
+                  claim + " before a majority had any entry of " + label(term), index);
   }
   report(Rule::commit_rule,
          claim + " when it had received acknowledgments of it in that term from " +
              sim::node_list({replicas.begin() + 1, replicas.end()}) + ". With itself that is " +
              std::to_string(replicas.size()) + " of " + std::to_string(size_) +
-             " nodes; a majority is " + std::to_string(size_ / 2 + 1));
+             " nodes; a majority is " + std::to_string(size_ / 2 + 1),
+         index);
 }
 
 void Rules::on_committed(core::NodeId node, Term term, Position entry) {
@@ -80,9 +81,10 @@ void Rules::on_committed(core::NodeId node, Term term, Position entry) {
   committed_[term] = entry;
   const std::set<core::NodeId> disks = disks_with(entry);
   if (is_majority(disks.size())) return;
-  report(Rule::persist_before_replying, label(node) + " committed " + label(entry) + " in " +
-                                            label(term) + " when it was durable only on " +
-                                            sim::node_list({disks.begin(), disks.end()}));
+  report(Rule::persist_before_replying,
+         label(node) + " committed " + label(entry) + " in " + label(term) +
+             " when it was durable only on " + sim::node_list({disks.begin(), disks.end()}),
+         entry.index);
 }
 
 void Rules::check_reply(core::NodeId node, const core::Reply<Protocol>& reply) {
@@ -117,12 +119,14 @@ void Rules::check_write(core::NodeId node, const Operation& operation, const Ans
   if (other_result > 0) {
     return report(Rule::state_machine_safety,
                   claim + ", but applying the committed log up to " + index_label(other_result) +
-                      " gives " + answer_label(committable_[other_result - 1].result));
+                      " gives " + answer_label(committable_[other_result - 1].result),
+                  other_result);
   }
   for (const auto& [entry, payload] : std::views::reverse(payloads_)) {
     if (payload != Payload(Change{operation})) continue;
     if (entry.term == term && leads(node, term)) check_commit(node, term, entry.index);
-    return report(Rule::commit_rule, claim + " for " + label(entry) + ", which is not committed");
+    return report(Rule::commit_rule, claim + " for " + label(entry) + ", which is not committed",
+                  entry.index);
   }
   report(Rule::commit_rule, claim + " to a write that it had sent to no follower");
 }
@@ -145,9 +149,10 @@ void Rules::check_read(core::NodeId node, const Query& query, Index must_see,
                             label(nodes_[node].term) + " with " + answer_label(answer);
   if (!existed)
     return report(Rule::state_machine_safety, claim + ", which no committed entry wrote");
-  report(Rule::linearizable_reads, claim + ", but the write at " +
-                                       label(Position{committable_[missed - 1].term, missed}) +
-                                       " was committed before the read began");
+  report(Rule::linearizable_reads,
+         claim + ", but the write at " + label(Position{committable_[missed - 1].term, missed}) +
+             " was committed before the read began",
+         missed);
 }
 
 }  // namespace raft

@@ -53,10 +53,12 @@ void Rules::check_candidate(core::NodeId node, const RequestVote& request) {
   const std::string claim = label(node) + " asked for votes in " + label(request.term) +
                             " with last entry " + label(last);
   if (last.term >= request.term || !could_have(node, last)) {
-    return report(Rule::election_restriction, claim + ", which it never received or created");
+    return report(Rule::election_restriction, claim + ", which it never received or created",
+                  last.index);
   }
   if (const Position kept = last_acknowledged(node, request.term); last < kept) {
-    return report(Rule::keep_acknowledged, claim + ", but it had acknowledged " + label(kept));
+    return report(Rule::keep_acknowledged, claim + ", but it had acknowledged " + label(kept),
+                  last.index);
   }
   if (last.index > 0) log_of(node, last.term);  // in case it led that term unnoticed
   Position& campaign = nodes_[node].campaigns[request.term];
@@ -67,9 +69,10 @@ void Rules::check_restriction(core::NodeId node, Term term, core::NodeId candida
   const Position own = last_acknowledged(node, term);
   const Position other = nodes_[candidate].campaigns[term];
   if (other >= own) return;
-  report(Rule::election_restriction, label(node) + ", which had acknowledged " + label(own) +
-                                         ", voted in " + label(term) + " for " + label(candidate) +
-                                         ", whose log ends at " + label(other));
+  report(Rule::election_restriction,
+         label(node) + ", which had acknowledged " + label(own) + ", voted in " + label(term) +
+             " for " + label(candidate) + ", whose log ends at " + label(other),
+         own.index);
 }
 
 void Rules::check_entries(core::NodeId node, const AppendEntries& append) {
@@ -77,9 +80,10 @@ void Rules::check_entries(core::NodeId node, const AppendEntries& append) {
   for (const auto& [term, entry] : committed_) {
     if (term >= append.term) break;
     if (entry.index <= log.size() && log[entry.index - 1] == entry.term) continue;
-    return report(Rule::leader_completeness, label(node) + " leads " + label(append.term) +
-                                                 " without " + label(entry) +
-                                                 ", which was committed in " + label(term));
+    return report(Rule::leader_completeness,
+                  label(node) + " leads " + label(append.term) + " without " + label(entry) +
+                      ", which was committed in " + label(term),
+                  entry.index);
   }
   Index index = append.prev_log_index;
   check_position(node, append.term, {append.prev_log_term, index});
@@ -89,7 +93,8 @@ void Rules::check_entries(core::NodeId node, const AppendEntries& append) {
     if (payloads_.try_emplace(position, entry.payload).first->second == entry.payload) continue;
     report(entry.term == append.term ? Rule::leader_append_only : Rule::log_matching,
            label(node) + ", leader of " + label(append.term) + ", sent " + label(position) +
-               " with a different command than that entry had before");
+               " with a different command than that entry had before",
+           index);
   }
 }
 
@@ -108,10 +113,12 @@ void Rules::check_position(core::NodeId node, Term term, Position entry) {
   if (entry.term == expected) return;
   const std::string last = label(nodes_[node].campaigns[term]);
   if (expected == term) {
-    report(Rule::leader_append_only, claim() + "its log ended at " + last + " when it was elected");
+    report(Rule::leader_append_only, claim() + "its log ended at " + last + " when it was elected",
+           entry.index);
   } else {
     report(Rule::log_matching,
-           claim() + "a log that contains " + last + " has " + label(expected) + " there");
+           claim() + "a log that contains " + last + " has " + label(expected) + " there",
+           entry.index);
   }
 }
 
@@ -124,21 +131,25 @@ void Rules::check_ack(core::NodeId node, core::NodeId to, const Appended& ack) {
   };
   if (ack.match_index > log.size()) {
     return report(Rule::consistency_check,
-                  claim() + ", but that leader had sent nothing after " + index_label(log.size()));
+                  claim() + ", but that leader had sent nothing after " + index_label(log.size()),
+                  ack.match_index);
   }
   for (Index& checked = self.acknowledged[ack.term]; checked < ack.match_index; ++checked) {
     const Position entry{log[checked], checked + 1};
     if (!could_have(node, entry)) {
-      return report(Rule::consistency_check, claim() + ", but it never received " + label(entry));
+      return report(Rule::consistency_check, claim() + ", but it never received " + label(entry),
+                    entry.index);
     }
     if (entry.index <= self.snapshot || self.durable_entries.contains(entry)) continue;
     const auto other = std::ranges::find(self.durable_entries, entry.index, &Position::index);
     if (other != self.durable_entries.end() && self.process.unsynced.empty()) {
-      return report(Rule::consistency_check, claim() + ", but it stored " + label(*other) +
-                                                 " and never replaced it with the leader's " +
-                                                 label(entry));
+      return report(Rule::consistency_check,
+                    claim() + ", but it stored " + label(*other) +
+                        " and never replaced it with the leader's " + label(entry),
+                    entry.index);
     }
-    report(Rule::persist_before_replying, claim() + " before " + label(entry) + " was on its disk");
+    report(Rule::persist_before_replying, claim() + " before " + label(entry) + " was on its disk",
+           entry.index);
   }
 }
 
@@ -146,10 +157,11 @@ void Rules::check_rejection(core::NodeId node, Term term) {
   Observed& self = nodes_[node];
   const std::optional<Position>& request = self.process.must_accept;
   if (self.process.may_reject || !request || request->term != term) return;
-  report(Rule::keep_acknowledged, label(node) + " reported a mismatch at " +
-                                      index_label(request->index) + " in " + label(term) +
-                                      ", but its log matched that leader's up to " +
-                                      index_label(self.acknowledged[term]));
+  report(Rule::keep_acknowledged,
+         label(node) + " reported a mismatch at " + index_label(request->index) + " in " +
+             label(term) + ", but its log matched that leader's up to " +
+             index_label(self.acknowledged[term]),
+         request->index);
 }
 
 }  // namespace raft

@@ -245,7 +245,7 @@ class RaftRulesByHand : public testing::Test {
     NodeOutput ready;
     ready.messages.push_back({{to}, core::Lane::control, message});
     for (const auto& violation : rules_.on_output({from}, ready)) {
-      last_ = violation_of(violation.rule, violation.what);
+      last_ = finding_of(violation.rule, violation.what).what;
     }
     rules_.on_input({to}, core::Receive<Protocol>{{from}, message});
   }

@@ -94,31 +94,33 @@ class OneServer : public exercise::Narrator {
     request(who, "leaves " + room, Leave{room});
   }
   void close(core::SessionId who) {
-    tell(label_of(who) + "'s connection closes");
+    exercise::tell_at(label_of(who), label_of(who) + "'s connection closes");
     step(core::Closed{who});
   }
   void set_buffer_full(core::SessionId who, bool full) {
-    tell(label_of(who) + (full ? "'s send buffer is full" : "'s send buffer has drained"));
+    exercise::tell_at(label_of(who), label_of(who) + (full ? "'s send buffer is full"
+                                                           : "'s send buffer has drained"));
     step(core::Backlog{who, 0, full});
   }
 
   void pause_disk() {
-    tell("the disk stops finishing writes");
+    exercise::tell_at("n2", "the disk stops finishing writes");
     is_disk_paused_ = true;
   }
   void finish_oldest_write() {
-    tell("only the oldest write becomes durable");
+    exercise::tell_at("n2", "only the oldest write becomes durable");
     if (!host_.unsynced.empty()) step(host_.sync_one());
   }
   void resume_disk() {
-    tell("all writes become durable");
+    exercise::tell_at("n2", "all writes become durable");
     is_disk_paused_ = false;
     for (const core::Persisted& persisted : host_.sync_all()) step(persisted);
   }
   /// Everybody has a new connection afterward, which has been sent nothing.
   void restart() {
-    tell("the server crashes and restarts, which ends all connections");
+    exercise::tell_at("n2", "the server crashes and restarts, which ends all connections");
     sent_.clear();
+    deliveries_.clear();
     people_.clear();
     step(host_.start(config_, 0));
   }
@@ -136,21 +138,29 @@ class OneServer : public exercise::Narrator {
              " sent to " + label_of(who);
     };
     const auto wrong = std::ranges::mismatch(sent_[who], expected).in1;
-    if (wrong != sent_[who].end()) exercise::blame(deliveries_[{who, *wrong}]);
-    expect(sent_[who] == expected, text_of(expected), text_of(sent_[who]), advice);
+    const sim::OutputId rejected = wrong == sent_[who].end()
+                                       ? sim::OutputId{}
+                                       : *(deliveries_[who].begin() + (wrong - sent_[who].begin()));
+    expect(sent_[who] == expected, text_of(expected), text_of(sent_[who]), advice, rejected);
   }
 
   /// About the latest user list of `room` that this connection has been sent.
   void expect_people(core::SessionId who, const std::string& room,
                      const std::vector<std::string>& expected, std::string_view advice = "") {
     const std::string list = " as " + label_of(who) + "'s user list of " + room;
+    const auto fresh = fresh_lists_.find({who, room});
+    if (fresh != fresh_lists_.end() && people_[who][room] != expected) {
+      const std::string label = "the user list " + exercise::listed(people_[who][room]);
+      exercise::mark(
+          {{}, "", sim::Moment::Kind::message, {arrow_to(label_of(who), label, {fresh->second})}});
+    }
     expect(people_[who][room] == expected, exercise::listed(expected) + list,
            exercise::listed(people_[who][room]) + list, advice);
   }
 
   /// About the reply to the last request.
   void expect_reply(std::string_view expected, std::string_view advice = "") {
-    expect(replied_ == expected, expected, replied_, advice);
+    expect(replied_ == expected, expected, replied_, advice, reply_);
   }
   void expect_said(Number number, std::string_view advice = "") {
     expect_reply(text_of(Said{"", "", number}), advice);
@@ -159,15 +169,15 @@ class OneServer : public exercise::Narrator {
     expect_reply(text_of(Joined{"", 0, first, 0}), advice);
   }
   void expect_last(Number last) {
-    expect(joined_last_ == last, "Joined with last " + std::to_string(last),
-           "Joined with last " + std::to_string(joined_last_),
-           "In Joined, last is the number of that room's latest message.");
+    expect(joined_last_ == last, "joined, and the last message is " + std::to_string(last),
+           "joined, and the last message is " + std::to_string(joined_last_),
+           "In Joined, last is the number of that room's latest message.", reply_);
   }
 
   void expect_page(core::SessionId who, const std::string& room, const Numbers& expected,
                    std::string_view advice) {
     request(who, "reads the latest messages of " + room, Read{room, {}});
-    expect_reply("Page with the messages " + exercise::abridged(expected), advice);
+    expect_reply("a page with the messages " + exercise::abridged(expected), advice);
   }
 
  private:
@@ -182,15 +192,15 @@ class OneServer : public exercise::Narrator {
 
   static std::string text_of(const Result& result) {
     if (const auto* joined = std::get_if<Joined>(&result)) {
-      return "Joined with first " + std::to_string(joined->first);
+      return "joined, starting at message " + std::to_string(joined->first);
     }
     if (const auto* said = std::get_if<Said>(&result)) {
-      return "Said with number " + std::to_string(said->number);
+      return "accepted as message " + std::to_string(said->number);
     }
     if (const auto* page = std::get_if<Page>(&result)) {
       Numbers numbers;
       for (const Message& message : page->messages) numbers.push_back(message.number);
-      return "Page with the messages " + exercise::abridged(numbers);
+      return "a page with the messages " + exercise::abridged(numbers);
     }
     return std::holds_alternative<Left>(result) ? "Left" : "Refused";
   }
@@ -207,57 +217,78 @@ class OneServer : public exercise::Narrator {
   void request(core::SessionId who, const std::string& action, const Command& command) {
     exercise::tell_arrow(label_of(who), "n2", action, label_of(who) + " " + action);
     replied_ = "no reply";
+    reply_ = {};
     step(core::Request<Protocol>{who, {++last_request_}, command});
   }
 
   void step(const Input& input) {
     if (exercise::has_failed()) return;
     const Ready ready = host_.step(now_, input);
-    for (const auto& reply : ready.replies) {
-      exercise::tell_reply("n2", label_of(reply.session), text_of(reply.result));
-      if (reply.request.value == last_request_) replied_ = text_of(reply.result);
+    if (!std::holds_alternative<core::Persisted>(input)) fresh_lists_.clear();
+    outputs().each(sim::OutputKind::write, ready.writes, [&](const core::Write<Protocol>& write) {
+      const auto* message =
+          write.records.empty() ? nullptr : std::get_if<Message>(&write.records.back());
+      if (message == nullptr) return;
+      const std::string label = "saves message " + std::to_string(message->number);
+      exercise::tell(
+          {{}, "", sim::Moment::Kind::note, {arrow_to("n2", label, {outputs().origin()})}});
+    });
+    outputs().each(sim::OutputKind::reply, ready.replies, [&](const core::Reply<Protocol>& reply) {
+      exercise::tell_reply("n2", label_of(reply.session), text_of(reply.result),
+                           outputs().origin());
       if (const auto* joined = std::get_if<Joined>(&reply.result)) joined_last_ = joined->last;
-    }
+      if (reply.request.value != last_request_) return;
+      replied_ = text_of(reply.result);
+      reply_ = outputs().current();
+    });
     deliver(ready);
     if (is_disk_paused_) return;
     for (const core::Persisted& persisted : host_.sync_all()) step(persisted);
   }
 
+  static sim::Arrow arrow_to(const std::string& to, const std::string& label,
+                             const std::vector<sim::Origin>& origins) {
+    return {.from = "n2", .to = to, .label = label, .origins = origins};
+  }
+
   void deliver(const Ready& ready) {
     std::map<core::SessionId, Numbers> numbers;
-    std::vector<const Message*> messages;
-    for (const auto& push : ready.pushes) {
-      const auto* message = std::get_if<Message>(&push.event);
-      const auto* presence = std::get_if<Presence>(&push.event);
-      if (message != nullptr) messages.push_back(message);
-      for (const core::SessionId to : push.sessions) {
-        if (message != nullptr) numbers[to].push_back(message->number);
-        if (presence != nullptr) people_[to][presence->room] = presence->people;
+    std::map<core::SessionId, std::vector<sim::Origin>> origins;
+    std::vector<std::pair<const Message*, sim::OutputId>> messages;
+    outputs().each(sim::OutputKind::push, ready.pushes, [&](const auto& push, core::SessionId to) {
+      if (const auto* message = std::get_if<Message>(&push.event)) {
+        if (to == push.sessions.front()) messages.emplace_back(message, outputs().current());
+        numbers[to].push_back(message->number);
+        origins[to].push_back(outputs().origin());
+        deliveries_[to].push_back(outputs().current());
+      } else if (const auto* presence = std::get_if<Presence>(&push.event)) {
+        people_[to][presence->room] = presence->people;
+        fresh_lists_[{to, presence->room}] = outputs().origin();
       }
-    }
+    });
     for (const auto& [to, sent] : numbers) {
       const std::string label = sent.size() == 1 ? "message " + std::to_string(sent.front())
                                                  : "messages " + exercise::abridged(sent);
       const std::string event = "  -> " + label + " to " + label_of(to);
-      exercise::tell_arrow("n2", label_of(to), label, event);
-      for (const Number number : sent) deliveries_[{to, number}] = event;
+      exercise::tell(
+          {{}, event, sim::Moment::Kind::message, {arrow_to(label_of(to), label, origins[to])}});
       sent_[to].insert(sent_[to].end(), sent.begin(), sent.end());
     }
-    for (const Message* message : messages) check_unchanged(*message);
+    for (const auto& [message, output] : messages) check_unchanged(*message, output);
   }
 
   static std::string words_of(const std::string& sender, const std::string& text) {
     return exercise::in_quotes(text) + " from " + sender;
   }
 
-  void check_unchanged(const Message& message) {
+  void check_unchanged(const Message& message, sim::OutputId output) {
     const auto posted = posted_.find({message.room, message.id});
     const std::string words = words_of(message.from, message.text);
     if (posted != posted_.end() && posted->second == words) return;
     expect(
         false,
         posted == posted_.end() ? "a message that was posted in " + message.room : posted->second,
-        words, "A message keeps its room, its ID, its sender and its text.");
+        words, "A message keeps its room, its ID, its sender and its text.", output);
   }
 
   Config config_;
@@ -266,10 +297,13 @@ class OneServer : public exercise::Narrator {
   bool is_disk_paused_ = false;
   std::uint64_t last_request_ = 0;
   std::string replied_;
+  sim::OutputId reply_;
   Number joined_last_ = 0;
   std::map<std::pair<std::string, std::string>, std::string> posted_;  // by room and ID
   std::map<core::SessionId, Numbers> sent_;
-  std::map<std::pair<core::SessionId, Number>, std::string> deliveries_;  // as told in the story
+  std::map<core::SessionId, std::vector<sim::OutputId>> deliveries_;  // of each number in sent_
+  /// Those since the last event. An older list was not wrong when it was sent.
+  std::map<std::pair<core::SessionId, std::string>, sim::Origin> fresh_lists_;
   std::map<core::SessionId, std::map<std::string, std::vector<std::string>>> people_;  // by room
 };
 

@@ -11,7 +11,7 @@
 
 namespace raft {
 
-class Bench {
+class Bench : public exercise::Fixture {
  public:
   Bench() : node_(config(), 0) { step(core::Start<Protocol>{{}, 1}); }
 
@@ -19,11 +19,13 @@ class Bench {
   template <class Answer>
   std::vector<Answer> hear(std::uint32_t from, const Message& message) {
     std::vector<Answer> answers;
-    for (const core::Send<Protocol>& sent :
-         step(core::Receive<Protocol>{{from}, message}).messages) {
+    const core::Ready<Protocol> ready = step(core::Receive<Protocol>{{from}, message});
+    outputs().each(sim::OutputKind::message, ready.messages, [&](const core::Send<Protocol>& sent) {
       const Answer* answer = std::get_if<Answer>(&sent.message);
-      if (sent.to.value == from && answer != nullptr) answers.push_back(*answer);
-    }
+      if (sent.to.value != from || answer == nullptr) return;
+      answers.push_back(*answer);
+      last_reply_ = outputs().origin();
+    });
     return answers;
   }
 
@@ -59,6 +61,9 @@ class Bench {
     return answered_;
   }
 
+  /// To a node or a client, in the latest step.
+  const sim::Origin& last_reply() const { return last_reply_; }
+
  private:
   static Config config() {
     Config config;
@@ -75,12 +80,16 @@ class Bench {
       const core::Write<Protocol>& write = ready.writes[synced++];
       node_.step(now_, core::Persisted{write.lane, write.seq}, ready);
     }
-    if (!ready.replies.empty()) exercise::tell_reply("n1", "Client", "acknowledged");
+    last_reply_ = {};
+    outputs().each(sim::OutputKind::reply, ready.replies,
+                   [&](const auto&) { last_reply_ = outputs().origin(); });
+    if (!ready.replies.empty()) exercise::tell_reply("n1", "Client", "acknowledged", last_reply_);
     answered_ += ready.replies.size();
     return ready;
   }
 
   core::Now now_;
+  sim::Origin last_reply_;
   AnyRaft node_;
   std::uint64_t requests_ = 0;
   std::size_t answered_ = 0;

@@ -80,15 +80,16 @@ class Commits : public Positions {
     receive(fourth, Appended{term, 8});
     receive(second, Appended{term, last - 2});
     const std::string log = "The log ends at index " + text_of(last) + ". ";
-    REQUIRE(committed() <= 5,
+    REQUIRE(!result<Executed>(requests[5]) && !result<Executed>(requests[6]),
             log + "Nodes " + exercise::listed(followers) + " have acknowledged up to " +
                 exercise::listed(std::array<Index, 4>{last, last - 2, 9, 8}) +
                 ".\nA majority has 5 of the 7 commands, but " + std::to_string(committed()) +
                 " clients were told that theirs is committed.");
     receive(second, Appended{term, last});
     wait(heartbeat_ms);
-    REQUIRE(committed() == 7, log + "Three of five nodes have all of it,\nbut only " +
-                                  std::to_string(committed()) + " of the 7 clients got a reply.");
+    const bool are_all_committed = committed() == 7;
+    REQUIRE(are_all_committed, log + "Three of five nodes have all of it,\nbut only " +
+                                   std::to_string(committed()) + " of the 7 clients got a reply.");
   }
 };
 

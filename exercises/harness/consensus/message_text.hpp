@@ -22,6 +22,17 @@ inline std::string text_of(const std::vector<Entry>& entries) {
   return "[" + text + "]";
 }
 
+inline std::string record_text(const Record& record) {
+  if (const auto* state = std::get_if<TermAndVote>(&record)) {
+    const std::uint32_t vote = state->voted_for.value;
+    return "term=" + text_of(state->current_term) +
+           " voted_for=" + (vote == 0 ? "none" : text_of(vote));
+  }
+  const auto* part = std::get_if<LogFrom>(&record);
+  return part == nullptr ? "a record"
+                         : text_of(part->entries) + " from index " + text_of(part->first);
+}
+
 inline std::string message_text(const Message& message) {
   const auto request = [](const std::string& name, const auto& one) {
     return name + " term=" + text_of(one.term) + " last_log_index=" + text_of(one.last_log_index) +

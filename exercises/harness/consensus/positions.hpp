@@ -62,9 +62,10 @@ class Positions : public Script {
     const std::string wanted = "The log was " + text_of(stored_log()) + ". After " + after +
                                ", expected " + text_of(expected) + ",\nbut ";
     const RequestVote end = next_election();
-    REQUIRE(end.last_log_index == expected.size() && end.last_log_term == expected.back().term,
-            wanted + "the node's RequestVote says that it ends at index " +
-                text_of(end.last_log_index) + " with term " + text_of(end.last_log_term) + ".");
+    REQUIRE_OF_LAST(
+        end.last_log_index == expected.size() && end.last_log_term == expected.back().term,
+        wanted + "the node's RequestVote says that it ends at index " +
+            text_of(end.last_log_index) + " with term " + text_of(end.last_log_term) + ".");
     for (Index index = expected.size(); index > 0; --index) {
       const Term term = expected[index - 1].term;
       REQUIRE(has_entry(end.term, index, term), wanted + "the node denies having term " +

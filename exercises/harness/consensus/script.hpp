@@ -10,7 +10,6 @@
 #include <algorithm>
 #include <chrono>
 #include <cstdint>
-#include <functional>
 #include <map>
 #include <optional>
 #include <string>
@@ -26,19 +25,23 @@
 #include "sim/sentences.hpp"
 #include "story.hpp"
 
-/// Ends the test with `explanation` unless `condition` holds.
-#define REQUIRE(condition, explanation) \
-  if (!(condition)) GTEST_FATAL_FAILURE_(std::string(explanation).c_str())
+/// Ends the test with `explanation` unless `condition` holds. The condition must concern the output
+/// that the fixture returned last, because that output is then marked as wrong.
+#define REQUIRE_OF_LAST(condition, explanation) \
+  if (!accepts(static_cast<bool>(condition))) GTEST_FATAL_FAILURE_(std::string(explanation).c_str())
+
+/// The same, but only an output that `condition` itself looks at can be marked.
+#define REQUIRE(condition, explanation) REQUIRE_OF_LAST((forget_output(), (condition)), explanation)
 
 /// The same, unless the commands that the core has applied spell `expected`.
-#define REQUIRE_APPLIED(expected, explanation)                                                    \
-  REQUIRE(applied() == (expected), std::string(explanation) + "\nThe node should have applied " + \
-                                       commands_text(expected) + ", but it has applied " +        \
-                                       commands_text(applied()) + ".")
+#define REQUIRE_APPLIED(expected, explanation)                                                  \
+  REQUIRE(has_applied(expected), std::string(explanation) + "\nThe node should have applied " + \
+                                     commands_text(expected) + ", but it has applied " +        \
+                                     commands_text(applied()) + ".")
 
 namespace raft {
 
-class Script : public testing::Test {
+class Script : public testing::Test, public exercise::Fixture {
  protected:
   // A test that changes these must call replace_node() next.
   std::uint32_t cluster_size = 5;
@@ -49,6 +52,13 @@ class Script : public testing::Test {
   std::uint32_t majority() const { return cluster_size / 2 + 1; }
 
   void SetUp() override { start(); }
+
+  // For REQUIRE.
+  void forget_output() { examined_.reset(); }
+  bool accepts(bool holds) const {
+    if (!holds && examined_) exercise::mark(*examined_);
+    return holds;
+  }
 
   /// A crash: only the core's writes survive.
   void restart() {
@@ -64,11 +74,6 @@ class Script : public testing::Test {
     narrator_ = {};
     exercise::tell({{}, "the next case begins, with a new node 1 and an empty disk"});
     start();
-  }
-
-  /// Keeps a long series of events out of the story, which has `summary` instead.
-  void summarize(const std::string& summary, const std::function<void()>& events) const {
-    exercise::summarize(summary, events);
   }
 
   void receive(std::uint32_t from, const Message& message) {
@@ -94,11 +99,15 @@ class Script : public testing::Test {
   template <class M>
   std::vector<M> take(std::uint32_t to) {
     std::vector<M> taken;
-    std::erase_if(sent_[to], [&](const Message& message) {
-      const M* one = std::get_if<M>(&message);
-      if (one != nullptr) taken.push_back(*one);
-      return one != nullptr;
+    std::optional<Sent> last;
+    std::erase_if(sent_[to], [&](const Sent& sent) {
+      const M* one = std::get_if<M>(&sent.message);
+      if (one == nullptr) return false;
+      taken.push_back(*one);
+      last = sent;
+      return true;
     });
+    examined_ = last.transform([&](const Sent& sent) { return moment_of(to, sent); });
     return taken;
   }
 
@@ -114,6 +123,7 @@ class Script : public testing::Test {
         if (request.term > before) return request;
       }
     }
+    forget_output();
     tell("node 1 has started no election in " + std::to_string(4 * election_ms) + " ms");
     return {};
   }
@@ -141,6 +151,7 @@ class Script : public testing::Test {
       if (reply.term == term) return reply;
       wait(election_ms);
     }
+    forget_output();
     return {};
   }
 
@@ -167,6 +178,10 @@ class Script : public testing::Test {
     sent_[from].clear();
     receive(from, request);
     const auto replies = take<Appended>(from);
+    for (const Sent& sent : sent_[from]) {
+      if (replies.empty() && is_one_of<Mismatch, Stale>(sent.message))
+        examined_ = moment_of(from, sent);
+    }
     if (replies.empty() || replies.back().term != request.term) return {};
     return replies.back().match_index;
   }
@@ -226,12 +241,13 @@ class Script : public testing::Test {
   std::uint64_t write(const std::string& text) {
     const std::string command = "the command " + exercise::in_quotes(text);
     tell("a client sends node 1 " + command, {{"Client", "n1", command, now()}});
-    writes_[last_request_ + 1] = command;
+    writes_[last_request_ + 1] = text;
     return submit(ClientRequest{kv::Append{"key", core::Bytes(text)}});
   }
 
   template <class R>
-  const R* result(std::uint64_t request) const {
+  const R* result(std::uint64_t request) {
+    examined_ = replies_.contains(request) ? std::optional(replies_.at(request)) : std::nullopt;
     return results_.contains(request) ? std::get_if<R>(&results_.at(request)) : nullptr;
   }
 
@@ -240,6 +256,18 @@ class Script : public testing::Test {
     const auto* read = result<Executed>(submit(ClientQuery{{"key"}, Consistency::stale}));
     const auto* found = read == nullptr ? nullptr : std::get_if<kv::Found>(&read->answer);
     return found == nullptr ? "" : std::string(found->value.view());
+  }
+
+  /// Applying is not an output, but the reply for a command that must not be applied is.
+  bool has_applied(const std::string& expected) {
+    const std::string actual = applied();
+    if (actual == expected) return true;
+    for (const auto& [request, text] : writes_) {
+      if (!expected.contains(text) && result<Executed>(request) != nullptr) return false;
+    }
+    examined_ = {
+        now(), "node 1 has applied " + commands_text(actual), sim::Moment::Kind::note, {}, "n1"};
+    return false;
   }
 
   /// Each letter of `applied` is one command.
@@ -254,6 +282,23 @@ class Script : public testing::Test {
   Term highest_term() const { return highest_term_; }
 
  private:
+  struct Sent {
+    Message message;
+    core::Instant at;
+    sim::Origin origin;
+  };
+
+  static sim::Moment moment_of(std::uint32_t to, const Sent& sent) {
+    const sim::Arrow arrow{"n1",    "n" + text_of(to), message_text(sent.message),
+                           sent.at, sent.at,           {sent.origin}};
+    return {sent.at, "", sim::Moment::Kind::message, {arrow}};
+  }
+
+  /// The output that outputs() is at.
+  sim::Arrow arrow_to(const std::string& to, const std::string& label) const {
+    return {"n1", to, label, now(), now(), {outputs().origin()}};
+  }
+
   void start() {
     Config config;
     config.self = {1};
@@ -262,6 +307,7 @@ class Script : public testing::Test {
     config.heartbeat_ms = static_cast<std::uint32_t>(heartbeat_ms);
     config.max_entries = max_entries;
     sent_.clear();
+    writes_.clear();
     told_.clear();
     told_replies_.clear();
     unanswered_.clear();
@@ -297,7 +343,8 @@ class Script : public testing::Test {
     std::string time = std::to_string(elapsed_ms());
     time.insert(0, 4 - std::min<std::size_t>(4, time.size()), ' ');
     const auto kind = arrows.empty() ? sim::Moment::Kind::note : sim::Moment::Kind::message;
-    exercise::tell({now(), time + " ms  " + event, kind, arrows, "", arrows.empty() ? event : ""});
+    exercise::tell({now(), time + " ms  " + event, kind, arrows, arrows.empty() ? "n1" : "",
+                    arrows.empty() ? event : ""});
   }
 
   void tell_received(std::uint32_t from, const Message& message) {
@@ -309,22 +356,41 @@ class Script : public testing::Test {
 
   /// Equal messages share a line. One that repeats without a reply in between is left out.
   void tell_sent(const std::vector<core::Send<Protocol>>& messages) {
-    std::vector<std::pair<std::string, std::vector<core::NodeId>>> lines;
-    for (const auto& sent : messages) {
+    std::vector<std::pair<std::vector<core::NodeId>, std::vector<sim::Arrow>>> lines;
+    outputs().each(sim::OutputKind::message, messages, [&](const core::Send<Protocol>& sent) {
+      on_sent(sent.to.value, sent.message);
       const std::string text = message_text(sent.message);
-      if (std::exchange(told_[sent.to.value], text) == text) continue;
-      if (lines.empty() || lines.back().first != text) lines.push_back({text, {}});
-      lines.back().second.push_back(sent.to);
-    }
-    for (const auto& [text, to] : lines) {
-      std::vector<sim::Arrow> arrows;
-      for (const core::NodeId peer : to) arrows.push_back({"n1", sim::id_of(peer), text, now()});
-      tell("node 1 sends " + sim::node_list(to) + ": " + text, arrows);
+      if (std::exchange(told_[sent.to.value], text) == text) return;
+      if (lines.empty() || lines.back().second[0].label != text) lines.emplace_back();
+      lines.back().first.push_back(sent.to);
+      lines.back().second.push_back(arrow_to(sim::id_of(sent.to), text));
+    });
+    for (const auto& [to, arrows] : lines) {
+      tell("node 1 sends " + sim::node_list(to) + ": " + arrows[0].label, arrows);
     }
   }
 
+  /// A write's line is that of its last record.
+  void draw_saves(const core::Write<Protocol>& write) const {
+    std::vector<sim::Arrow> saves;
+    for (const Record& record : write.records) {
+      if (!saves.empty()) saves.back().origins.clear();
+      saves.push_back(arrow_to("n1", "saves " + record_text(record)));
+    }
+    if (!saves.empty() && !is_muted_) exercise::tell({now(), "", sim::Moment::Kind::note, saves});
+  }
+
+  void on_reply(std::uint64_t request, const Result& result) {
+    results_[request] = result;
+    if (!writes_.contains(request)) return;
+    const char* fate = std::holds_alternative<Executed>(result) ? " is committed" : " failed";
+    const std::string label = "the command " + exercise::in_quotes(writes_[request]) + fate;
+    replies_[request] = {now(), "", sim::Moment::Kind::reply, {arrow_to("Client", label)}};
+    exercise::tell(replies_[request]);
+  }
+
   void on_sent(std::uint32_t to, const Message& message) {
-    sent_[to].push_back(message);
+    sent_[to].push_back({message, now(), outputs().origin()});
     if (const auto* request = std::get_if<RequestVote>(&message)) {
       last_election_ = request->term;
       see_term(request->term);
@@ -346,21 +412,13 @@ class Script : public testing::Test {
   void step(const core::Input<Protocol>& input) {
     const core::Ready<Protocol> ready = host_.step(now_, input);
     exercise::tell_prints("node 1");
+    outputs().each(sim::OutputKind::write, ready.writes, [&](const auto& one) { draw_saves(one); });
     tell_sent(ready.messages);
-    for (const auto& sent : ready.messages) on_sent(sent.to.value, sent.message);
-    for (const auto& reply : ready.replies) {
-      results_[reply.request.value] = reply.result;
-      if (!writes_.contains(reply.request.value)) continue;
-      const char* fate =
-          std::holds_alternative<Executed>(reply.result) ? " is committed" : " failed";
-      exercise::tell({now(),
-                      "",
-                      sim::Moment::Kind::reply,
-                      {{"n1", "Client", writes_[reply.request.value] + fate, now()}}});
-    }
+    outputs().each(sim::OutputKind::reply, ready.replies,
+                   [&](const auto& one) { on_reply(one.request.value, one.result); });
     narrator_.on_input(now(), {1}, input);
     narrator_.on_output(now(), {1}, ready);
-    narrator_.add_logs("", exercise::report());
+    narrator_.add_logs(0, exercise::report());
     for (const core::Persisted& persisted : host_.sync_all()) step(persisted);
   }
 
@@ -376,9 +434,11 @@ class Script : public testing::Test {
   std::map<std::uint32_t, Term> unanswered_;           // AppendEntries to nodes 4 and 5
   std::map<std::uint32_t, std::string> told_replies_;  // the last reply to those in the story
   std::map<std::uint32_t, Appended> acknowledged_;
-  std::map<std::uint32_t, std::vector<Message>> sent_;
+  std::map<std::uint32_t, std::vector<Sent>> sent_;
   std::map<std::uint64_t, std::string> writes_;  // by request
   std::map<std::uint64_t, Result> results_;
+  std::map<std::uint64_t, sim::Moment> replies_;  // to writes_
+  std::optional<sim::Moment> examined_;           // what the test looked at last
 };
 
 }  // namespace raft

@@ -76,7 +76,7 @@ class Broker : public exercise::Narrator {
     event += ", with a lease of " + std::to_string(terms.visibility_ms) + " ms";
     const Lease command{terms.queue, worker, terms.max, terms.visibility_ms, 0};
     std::vector<Delivery> deliveries;
-    for (const LeasedTask& task : send<Leased>(event, command, "Leased").tasks) {
+    for (const LeasedTask& task : send<Leased>(event, command, "a reply of type Leased").tasks) {
       check_payload(task.task, task.payload);
       check_expiry(task, terms);
       deliveries.push_back({task, worker, terms.queue});
@@ -95,7 +95,7 @@ class Broker : public exercise::Narrator {
     if (leased.empty() && delivered_.contains(task) && !exercise::has_failed()) {
       why += (why.empty() ? "" : " ") + delay_of(task, terms.queue);
     }
-    expect(holds, "Leased with " + name_of(task), why);
+    expect(holds, leases_on(TaskIds{task}), why);
     delivered_.insert(task);
     return holds ? leased[0] : Delivery{};
   }
@@ -104,7 +104,7 @@ class Broker : public exercise::Narrator {
   std::vector<Delivery> gets_in_order(const std::string& worker, const TaskIds& tasks,
                                       const Terms& terms, std::string_view advice = "") {
     auto leased = lease(worker, terms);
-    expect(ids_of(leased) == tasks, "Leased" + with_tasks(tasks), advice);
+    expect(ids_of(leased) == tasks, leases_on(tasks), advice);
     leased.resize(tasks.size());
     return leased;
   }
@@ -113,11 +113,11 @@ class Broker : public exercise::Narrator {
   void gets_only(const std::string& worker, const TaskIds& tasks, std::string_view advice) {
     const TaskIds leased = ids_of(lease(worker, {.max = 2 * many}));
     expect(std::multiset(leased.begin(), leased.end()) == std::multiset(tasks.begin(), tasks.end()),
-           "Leased" + with_tasks(tasks), advice);
+           leases_on(tasks), advice);
   }
 
   void gets_nothing(const std::string& worker, std::string_view advice, const Terms& terms = {}) {
-    expect(lease(worker, terms).empty(), "Leased with no task", advice);
+    expect(lease(worker, terms).empty(), leases_on(TaskIds{}), advice);
   }
 
   void ack(const Delivery& of, std::string_view advice = "") {
@@ -143,13 +143,15 @@ class Broker : public exercise::Narrator {
 
   void has_dead_letters(const TaskIds& tasks, std::string_view advice) {
     const ListDead command{photos, {}, 2 * many};
-    const auto dead = send<DeadLetters>("Pat lists the dead letters", command, "DeadLetters").tasks;
+    const auto dead =
+        send<DeadLetters>("Pat lists the dead letters", command, "a reply of type DeadLetters")
+            .tasks;
     const TaskIds ids = ids_of(dead);
     const bool have_failed = std::ranges::all_of(
         dead, [](const TaskInfo& letter) { return letter.state == TaskState::failed; });
     expect(have_failed &&
                std::multiset(ids.begin(), ids.end()) == std::multiset(tasks.begin(), tasks.end()),
-           "DeadLetters" + with_tasks(tasks) + (tasks.empty() ? "" : " (failed)"), advice);
+           "dead letters: " + list_of(tasks) + (tasks.empty() ? "" : " (failed)"), advice);
     for (const TaskInfo& letter : dead) check_payload(letter.task, letter.payload);
   }
   void retry_dead(TaskId task, std::string_view advice = "") {
@@ -213,20 +215,28 @@ class Broker : public exercise::Narrator {
     bench_.jump_wall_clock(by);
   }
   void crash(std::chrono::milliseconds down = 0ms) {
-    tell("the broker crashes, and restarts " +
-         (down == 0ms ? "at once" : std::to_string(down.count()) + " ms later"));
+    exercise::tell_at("n1",
+                      "the broker crashes, and restarts " +
+                          (down == 0ms ? "at once" : std::to_string(down.count()) + " ms later"));
     bench_.crash(down);
+  }
+
+  /// Too few replies do not make the last of them wrong.
+  void expect_replies(std::size_t got, std::size_t count, std::string_view expected,
+                      std::string_view advice) {
+    Narrator::expect(got == count, expected, replied_, advice,
+                     got > count ? reply_ : sim::OutputId{});
   }
 
   /// About the last reply.
   bool expect(bool holds, std::string_view expected, std::string_view advice = "") {
-    return Narrator::expect(holds, expected, replied_, advice);
+    return Narrator::expect(holds, expected, replied_, advice, reply_);
   }
 
  private:
   TaskIds enqueue(const std::string& event, const Enqueue& command) {
-    TaskIds ids = send<Enqueued>(event, command, "Enqueued").tasks;
-    expect(ids.size() == command.tasks.size(), "Enqueued with one ID for each task");
+    TaskIds ids = send<Enqueued>(event, command, "a reply of type Enqueued").tasks;
+    expect(ids.size() == command.tasks.size(), "one ID for each task");
     ids.resize(command.tasks.size());
     for (std::size_t at = 0; at < ids.size(); ++at) payloads_[ids[at]] = command.tasks[at].payload;
     return ids;
@@ -240,7 +250,7 @@ class Broker : public exercise::Narrator {
              text_of(bytes);
     };
     Narrator::expect(false, described(sent->second), described(payload),
-                     "A task keeps the payload that it was enqueued with.");
+                     "A task keeps the payload that it was enqueued with.", reply_);
   }
 
   void check_expiry(const LeasedTask& task, const Terms& terms) {
@@ -250,7 +260,8 @@ class Broker : public exercise::Narrator {
     const std::string lease = "the lease of " + name_of(task.task) + " expires in ";
     Narrator::expect(false, lease + std::to_string(terms.visibility_ms) + " ms",
                      lease + std::to_string(left.count()) + " ms",
-                     "The worker is told when its lease ends: the wall clock plus visibility_ms.");
+                     "The worker is told when its lease ends: the wall clock plus visibility_ms.",
+                     reply_);
   }
 
   /// For a task that should be back by now: polls on, without telling, to see how late it is.
@@ -261,12 +272,9 @@ class Broker : public exercise::Narrator {
       for (Result& result : bench_.persist()) results.push_back(std::move(result));
       const Leased* leased = results.empty() ? nullptr : std::get_if<Leased>(&results.front());
       if (leased == nullptr || leased->tasks.empty() || leased->tasks[0].task != task) continue;
-      return "The task came back only about " + std::to_string(ms) +
-             " ms later. From which moment does your code count the wait, and how long is it?";
+      return "The task came back only about " + std::to_string(ms) + " ms later.";
     }
-    return "The task did not come back in the next 30 s either. Your code has dropped it, never "
-           "frees it, or takes its deadline from the wall clock and compares it with the "
-           "monotonic clock.";
+    return "The task did not come back in the next 30 s either.";
   }
 
   /// `event` begins with the client's name.
@@ -314,23 +322,27 @@ class Broker : public exercise::Narrator {
     return name_of(task.task) + " (" + std::string(wire::name_of(task.state)) + ")";
   }
   template <class T>
-  std::string with_tasks(const std::vector<T>& tasks) const {
+  std::string list_of(const std::vector<T>& tasks) const {
     if (tasks.size() > 2) {
       std::vector<std::uint64_t> ids;
       for (const T& task : tasks) ids.push_back(id_of(task).value);
-      return " with the tasks " + exercise::abridged(ids);
+      return "the tasks " + exercise::abridged(ids);
     }
     std::string text;
-    for (const T& task : tasks) text += (text.empty() ? " with " : " and ") + item_of(task);
-    return tasks.empty() ? " with no task" : text;
+    for (const T& task : tasks) text += (text.empty() ? "" : " and ") + item_of(task);
+    return tasks.empty() ? "no task" : text;
+  }
+  template <class T>
+  std::string leases_on(const std::vector<T>& tasks) const {
+    if (tasks.empty()) return "a reply without a task";
+    return (tasks.size() == 1 ? "a lease on " : "leases on ") + list_of(tasks);
   }
 
   std::string text_of(const Result& result) const {
-    if (const auto* one = std::get_if<Enqueued>(&result))
-      return "Enqueued" + with_tasks(one->tasks);
-    if (const auto* one = std::get_if<Leased>(&result)) return "Leased" + with_tasks(one->tasks);
+    if (const auto* one = std::get_if<Enqueued>(&result)) return "stored as " + list_of(one->tasks);
+    if (const auto* one = std::get_if<Leased>(&result)) return leases_on(one->tasks);
     if (const auto* one = std::get_if<DeadLetters>(&result)) {
-      return "DeadLetters" + with_tasks(one->tasks);
+      return "dead letters: " + list_of(one->tasks);
     }
     if (const auto* one = std::get_if<Refused>(&result)) {
       return "Refused (" + std::string(wire::name_of(one->reason)) + ")";
@@ -342,7 +354,15 @@ class Broker : public exercise::Narrator {
     replied_ = results.empty() ? "no reply" : text_of(results.front());
     if (results.size() == 2) replied_ += ", and a second reply: " + text_of(results.back());
     if (results.size() > 2) replied_ = std::to_string(results.size()) + " replies";
-    exercise::tell_reply("n1", client_, replied_);
+    sim::Origin last;
+    outputs().each(sim::OutputKind::reply, results,
+                   [&](const Result&) { last = outputs().origin(); });
+    reply_ = last.output;
+    if (results.empty()) {
+      exercise::tell_no_reply("n1");
+    } else {
+      exercise::tell_reply("n1", client_, replied_, last);
+    }
     return results.size();
   }
 
@@ -350,6 +370,7 @@ class Broker : public exercise::Narrator {
   Tokens tokens_;
   std::string client_ = "Pat";  // of the last request
   std::string replied_;
+  sim::OutputId reply_;
   std::set<TaskId> delivered_;
   std::map<TaskId, core::Bytes> payloads_;
 };

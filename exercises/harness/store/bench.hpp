@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <chrono>
 #include <cstdint>
-#include <functional>
 #include <map>
 #include <optional>
 #include <string>
@@ -42,7 +41,7 @@ inline bool is_missing(const std::optional<Result>& result) {
   return result && std::holds_alternative<Missing>(*result);
 }
 
-class Bench {
+class Bench : public exercise::Fixture {
  public:
   /// Nodes 1, 2, 3, ...
   explicit Bench(std::uint32_t nodes = 1) : Bench(nodes, {}, 1s) {
@@ -56,7 +55,7 @@ class Bench {
                          name_of(node) + " is asked to " + sentence_of(command));
     step(node, core::Request<Protocol>{core::SessionId{1}, {++last_request_}, command});
     settle();
-    exercise::tell_reply(id_of(node), "Client", reply_text(last_request_));
+    if (!replies_.contains(last_request_)) exercise::tell_no_reply(id_of(node));
     return reply_to(last_request_);
   }
 
@@ -67,14 +66,15 @@ class Bench {
   }
 
   std::optional<Result> reply_to(std::uint64_t request) const {
-    return replies_.contains(request) ? std::optional(replies_.at(request)) : std::nullopt;
+    return replies_.contains(request) ? std::optional(replies_.at(request).first) : std::nullopt;
   }
 
   /// About that request's reply so far. `expected` may leave out the version: "Written".
   bool expect_reply(std::uint64_t request, const std::string& expected,
                     std::string_view advice) const {
     const std::string got = reply_text(request);
-    return exercise::expect((got + ",").starts_with(expected + ","), expected, got, advice);
+    return exercise::expect((got + ",").starts_with(expected + ","), expected, got, advice,
+                            output_of(request));
   }
 
   /// Expects the write to be acknowledged, and returns its version.
@@ -103,35 +103,38 @@ class Bench {
 
   /// About the last reply.
   bool expect(bool holds, std::string_view expected, std::string_view advice) const {
-    return exercise::expect(holds, expected, reply_text(last_request_), advice);
+    return exercise::expect(holds, expected, reply_text(last_request_), advice,
+                            output_of(last_request_));
   }
 
   void kill(std::uint32_t node) {
-    tell(name_of(node) + " crashes");
+    exercise::tell({{}, name_of(node) + " crashes", sim::Moment::Kind::crash, {}, id_of(node)});
     at(node).crash();
     at(node).is_stalled = false;
   }
 
   /// What was on its disk is there again.
   void start(std::uint32_t node) {
-    tell(name_of(node) + " restarts");
+    exercise::tell({{}, name_of(node) + " restarts", sim::Moment::Kind::start, {}, id_of(node)});
     boot(node);
   }
 
   /// No message reaches it, and none of its own arrives; or they do again.
   void cut(std::uint32_t node, bool is_cut = true) {
-    tell(name_of(node) + (is_cut ? " is partitioned from the others" : " is reconnected"));
+    exercise::tell_at(id_of(node), name_of(node) + (is_cut ? " is partitioned from the others"
+                                                           : " is reconnected"));
     at(node).is_cut = is_cut;
   }
 
   /// Its writes do not become durable until it resumes, and a crash loses them.
   void stall_disk(std::uint32_t node = 1) {
-    tell("the disk of " + name_of(node) + " stalls, so nothing new becomes durable");
+    exercise::tell_at(id_of(node),
+                      "the disk of " + name_of(node) + " stalls, so nothing new becomes durable");
     at(node).is_stalled = true;
   }
 
   void resume_disk(std::uint32_t node = 1) {
-    tell("the disk of " + name_of(node) + " catches up");
+    exercise::tell_at(id_of(node), "the disk of " + name_of(node) + " catches up");
     at(node).is_stalled = false;
     settle();
   }
@@ -145,11 +148,6 @@ class Bench {
   void inject(std::uint32_t from, std::uint32_t to, const Message& message) {
     step(to, core::Receive<Protocol>{{from}, message, {}});
     settle();
-  }
-
-  /// Keeps a long series of events out of the story, which has `summary` instead.
-  void summarize(const std::string& summary, const std::function<void()>& events) const {
-    exercise::summarize(summary, events);
   }
 
   void pass(core::Duration time) {
@@ -176,6 +174,13 @@ class Bench {
   }
 
  protected:
+  struct Letter {
+    core::NodeId from;
+    core::NodeId to;
+    Message message;
+    sim::Origin origin;
+  };
+
   /// Starts no node. `uptime` is what the monotonic clock shows.
   Bench(std::uint32_t nodes, Config config, core::Duration uptime)
       : config_(std::move(config)),
@@ -197,20 +202,14 @@ class Bench {
   static std::string id_of(std::uint32_t node) { return sim::id_of(core::NodeId{node}); }
 
   /// The messages that were sent to a node while it was not running.
-  std::vector<Message>& inbox_of(std::uint32_t node) { return at(node).inbox; }
+  std::vector<Letter>& inbox_of(std::uint32_t node) { return at(node).inbox; }
 
  private:
   struct Node : sim::ScriptedHost<AnyStore> {
     bool is_played = true;  // by the test, so it never runs
     bool is_cut = false;
     bool is_stalled = false;
-    std::vector<Message> inbox;
-  };
-
-  struct Letter {
-    core::NodeId from;
-    core::NodeId to;
-    Message message;
+    std::vector<Letter> inbox;
   };
 
   Node& at(std::uint32_t node) { return nodes_.at(node - 1); }
@@ -233,6 +232,10 @@ class Bench {
     return text;
   }
 
+  sim::OutputId output_of(std::uint64_t request) const {
+    return replies_.contains(request) ? replies_.at(request).second : sim::OutputId{};
+  }
+
   std::string reply_text(std::uint64_t request) const {
     const std::optional<Result> reply = reply_to(request);
     if (!reply) return "no reply";
@@ -252,14 +255,29 @@ class Bench {
   }
 
   void step(std::uint32_t node, const core::Input<Protocol>& input) {
-    core::Ready<Protocol> ready = at(node).step(now_, input);
+    const core::Ready<Protocol> ready = at(node).step(now_, input);
     exercise::tell_prints(name_of(node));
-    for (core::Send<Protocol>& sent : ready.messages) {
-      letters_.push_back({core::NodeId{node}, sent.to, std::move(sent.message)});
-    }
-    for (core::Reply<Protocol>& reply : ready.replies) {
-      replies_[reply.request.value] = std::move(reply.result);
-    }
+    outputs().each(sim::OutputKind::write, ready.writes, [&](const core::Write<Protocol>& write) {
+      for (const Record& record : write.records) draw_save(node, record);
+    });
+    outputs().each(sim::OutputKind::message, ready.messages, [&](const core::Send<Protocol>& sent) {
+      letters_.push_back({core::NodeId{node}, sent.to, sent.message, outputs().origin()});
+    });
+    outputs().each(sim::OutputKind::reply, ready.replies, [&](const core::Reply<Protocol>& reply) {
+      replies_[reply.request.value] = {reply.result, outputs().current()};
+      exercise::tell_reply(id_of(node), "Client", reply_text(reply.request.value),
+                           outputs().origin());
+    });
+  }
+
+  static void draw_save(std::uint32_t node, const Record& record) {
+    sim::Arrow save{
+        .from = id_of(node), .to = id_of(node), .label = "", .origins = {outputs().origin()}};
+    if (const auto* entry = std::get_if<Entry>(&record))
+      save.label = "saves " + label(entry->key, entry->version);
+    if (const auto* vote = std::get_if<Promise>(&record))
+      save.label = "saves its vote in " + epoch_label(vote->epoch);
+    if (!save.label.empty()) exercise::tell({{}, "", sim::Moment::Kind::note, {save}});
   }
 
   void settle() {
@@ -286,10 +304,11 @@ class Bench {
     Node& to = at(letter.to.value);
     const bool is_cut = to.is_cut || at(letter.from.value).is_cut;
     sim::Arrow arrow{sim::id_of(letter.from), sim::id_of(letter.to), arrow_label(letter.message)};
+    arrow.origins = {letter.origin};
     if (is_cut || (!to.core && !to.is_played)) arrow.arrived.reset();
     if (!arrow.label.empty()) exercise::tell({{}, "", sim::Moment::Kind::message, {arrow}});
     if (is_cut) return;
-    if (!to.core) return to.inbox.push_back(letter.message);
+    if (!to.core) return to.inbox.push_back(letter);
     step(letter.to.value, core::Receive<Protocol>{letter.from, letter.message, {}});
   }
 
@@ -298,7 +317,7 @@ class Bench {
   std::vector<Node> nodes_;
   std::vector<Letter> letters_;
   std::uint64_t last_request_ = 0;
-  std::map<std::uint64_t, Result> replies_;
+  std::map<std::uint64_t, std::pair<Result, sim::OutputId>> replies_;
   bool is_duplicating_ = false;
 };
 

@@ -81,12 +81,19 @@ Topic levels_topic() {
 void expect_leaders(Scenario& s, const std::vector<Scenario::Id>& nodes, const std::string& key,
                     const std::string& expected) {
   std::vector<core::NodeId> leaders;
+  sim::OutputId rejected;
   for (const Scenario::Id node : nodes) {
     s.mark();
     s.request(node, Put{key, core::Bytes(std::to_string(node) + ".jpg"), Level::one});
-    if (s.count<Replicate>(node, node == 1 ? 2 : 1) > 0) leaders.push_back({node});
+    const sim::OutputId write = s.find_packet([&](const Scenario::Packet& packet) {
+      return packet.from == node && packet.to == (node == 1 ? 2 : 1) &&
+             Scenario::is<Replicate>(packet);
+    });
+    if (write == sim::OutputId{}) continue;
+    leaders.push_back({node});
+    if (label(leaders.back()) != expected) rejected = write;
   }
-  s.expect_leaders(leaders, expected);
+  s.expect_leaders(leaders, expected, rejected);
 }
 
 void time_out_the_leader(Scenario& s) {
@@ -171,12 +178,12 @@ void outbid_a_candidate(Scenario& s) {
   s.mark();
   s.note("node 2's vote requests for " + epoch_label(outdated) + " reached node 1 after all");
   s.deliver(late);
-  const bool has_voted = std::ranges::any_of(s.packets(), [&](const Scenario::Packet& packet) {
+  const sim::OutputId late_vote = s.find_packet([&](const Scenario::Packet& packet) {
     const auto* vote = std::get_if<Promised>(&packet.message);
     return vote != nullptr && vote->epoch == outdated;
   });
   s.expect("node 1's reply for the outdated " + epoch_label(outdated),
-           has_voted ? "a vote" : "no vote", "no vote");
+           late_vote == sim::OutputId{} ? "no vote" : "a vote", "no vote", late_vote);
   s.wait();
   expect_leaders(s, {1, 2, 3}, "alps", "node 3");
 }

@@ -39,12 +39,13 @@ class Judge final : public Checker<AnyStore> {
   }
   /// Only who promises equal copies is given the time to make them equal.
   std::optional<std::string> unserved() const override {
-    if (auto work = fresh_.unserved()) return work;
+    if (auto work = fresh_.unserved()) return work->what;
     return Base::unserved();
   }
   void on_overdue(core::Instant at) override {
     if (const auto what = fresh_.unserved()) {
-      unserved_ = {{std::string(served.name), violation_of(Rule::write_availability, *what)}};
+      unserved_ = {finding_of(Rule::write_availability, *what)};
+      unserved_.front().checker = served.name;
     }
     Base::on_overdue(at);
   }

@@ -37,12 +37,21 @@ class Solo : public Bench {
   template <class M>
   std::vector<M> take(std::uint32_t to) {
     std::vector<M> taken;
-    std::erase_if(inbox_of(to), [&](const Message& message) {
-      const M* one = std::get_if<M>(&message);
+    taken_.clear();
+    std::erase_if(inbox_of(to), [&](const Letter& letter) {
+      const M* one = std::get_if<M>(&letter.message);
       if (one != nullptr) taken.push_back(*one);
+      if (one != nullptr) taken_.push_back(letter.origin);
       return one != nullptr;
     });
     return taken;
+  }
+
+  /// For a routine message, which the story leaves out.
+  void reject_last_taken(std::uint32_t to, const std::string& label) const {
+    const sim::Arrow arrow{
+        .from = id_of(self_), .to = id_of(to), .label = label, .origins = {taken_.back()}};
+    exercise::mark({{}, "", sim::Moment::Kind::message, {arrow}});
   }
 
   /// Delivers a Replicate, and expects a Has in reply, or none.
@@ -56,12 +65,14 @@ class Solo : public Bench {
   template <class M>
   bool expect_sent(bool is_expected, std::uint32_t to, const M& message, std::string_view advice) {
     const std::vector<M> sent = take<M>(to);
-    const bool is_sent = std::ranges::count(sent, message) > 0;
-    const std::string sends =
-        name() + " sends node " + std::to_string(to) + ": " + text_of(message);
-    if (is_sent) tell(sends);
-    return exercise::expect(is_sent == is_expected, is_expected ? sends : "no such message",
-                            is_sent ? sends : "no such message", advice);
+    const auto index = static_cast<std::size_t>(std::ranges::find(sent, message) - sent.begin());
+    const bool is_sent = index < sent.size();
+    const std::string what =
+        exercise::in_quotes(text_of(message)) + " to node " + std::to_string(to);
+    return exercise::expect(is_sent == is_expected,
+                            name() + (is_expected ? " sends " : " does not send ") + what,
+                            is_sent ? "it sends that message" : "it does not send that message",
+                            advice, is_sent ? taken_[index].output : sim::OutputId{});
   }
 
   /// A leader is a node that accepts a write at level one.
@@ -91,6 +102,7 @@ class Solo : public Bench {
   }
 
   std::uint32_t self_;
+  std::vector<sim::Origin> taken_;  // of the messages that take() last returned
 };
 
 /// The write of a photo with that version, from the leader of the version's epoch.

@@ -240,8 +240,10 @@ workload::Violations SimulatedNodes::judge(const workload::History& history) con
   for (const workload::Operation& one : history.operations) {
     if (one.is_final) note_silence(one);
   }
+  const auto about_replies = {workload::available.name, mostly_available.name,
+                              workload::served.name};
   for (const workload::Violation& violation : run.violations) {
-    if (!violation.promise.starts_with("availab") && violation.promise != "served") continue;
+    if (std::ranges::count(about_replies, violation.promise) == 0) continue;
     for (const std::size_t i : violation.operations) note_silence(history.operations[i]);
   }
   return std::move(run.violations);

@@ -252,7 +252,7 @@ export function pictureOf(lesson: Lesson): System {
       const operation = historyOf(run).operationOf(body);
       const content = body.type === "invoke" ? (operation?.request ?? plain(body.body)) : plain(body);
       const [label, , tone = "accent"] = wordsOf(lesson, run, content, operation);
-      return [label, tone];
+      return [body.type === "invoke" && body.final ? `${label} (final check)` : label, tone];
     },
     requests(client, serial, run) {
       const buttons = Object.entries(lesson.requests?.(client, serial) ?? sampleRequests(client, serial, run));

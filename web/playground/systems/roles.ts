@@ -37,6 +37,7 @@ export function withNames(text: string, { run, nodes, name }: Cast): string {
   const mention = new RegExp(`\\b(${usual})\\b(?: \\(n\\d+\\))?|(?<![=\\w"])([nc]\\d+)\\b(?![-:]\\w)`, "g");
   return text
     .replace(/\b(n\d+) \(([\w-]+)\)/g, (whole, node, role) => (role === roleOf(node, run) ? node : whole))
+    .replace(/ \(c\d+\)/g, "")
     .replace(mention, (_, known, id) => name(byRole.get(known) ?? id) || "another client");
 }
 

@@ -33,7 +33,7 @@ Verdict check(const History& history) {
     if (one.reply.type() != "shown") continue;
     const Photos& shown = one.reply["photos"].items();
     if (const std::string difference = difference_of(shown, log); !difference.empty()) {
-      return blame(history, "same-album", one.node + " " + difference, {i});
+      return rejecting(blame(history, "same-album", one.node + " " + difference, {i}));
     }
     if (!one.is_final || shown.size() == log.size()) continue;
     const std::string what = one.node + " still lacks photo " + log[shown.size()].dump();

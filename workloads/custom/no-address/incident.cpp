@@ -41,10 +41,11 @@ Verdict check(const History& history) {
     const Operation& lookup = history.operations[i];
     const std::int64_t plan = lookup.reply["plan"].integer();
     if (lookup.reply.type() != "resolved" || lookup.reply["servers"].items().empty()) {
-      return blame(history, "resolves", "the club's name resolved to no address", {i});
+      return rejecting(blame(history, "resolves", "the club's name resolved to no address", {i}));
     }
     if (plan > newest_at(end_of(lookup)) || lookup.reply["servers"] != servers_of(plan)) {
-      return blame(history, "resolves", "the club's name resolved to the wrong servers", {i});
+      return rejecting(
+          blame(history, "resolves", "the club's name resolved to the wrong servers", {i}));
     }
   }
   std::int64_t previous = 0;

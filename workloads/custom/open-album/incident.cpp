@@ -42,7 +42,8 @@ Verdict check_owners(const History& history, std::size_t opening) {
     if (std::ranges::any_of(blamed, is_own)) continue;
     blamed.push_back(opening);
     std::string what = member + " can open the album " + title.dump();
-    return blame(history, "own-albums", what.append(", which is not " + member + "'s"), blamed);
+    return rejecting(
+        blame(history, "own-albums", what.append(", which is not " + member + "'s"), blamed));
   }
   return {};
 }
@@ -60,7 +61,7 @@ Verdict check_complete(const History& history, std::size_t opening) {
     if (!is_due || std::ranges::count(opened.reply["titles"].items(), title) >= ++due[title])
       continue;
     const std::string what = one.request["member"].text() + "'s album " + title.dump() + " is gone";
-    return blame(history, "complete", what, {i, opening});
+    return rejecting(blame(history, "complete", what, {i, opening}));
   }
   return {};
 }

@@ -53,8 +53,9 @@ Verdict check_readable(const History& history) {
     if (one.reply.type() == "running") is_rolled_back = one.reply["newer"] == 1 && !one.is_final;
     if (one.reply.type() != "failed") continue;
     const std::string what = name_of(one) + " failed in release " + one.reply["release"].dump();
-    if (is_rolled_back) return blame(history, "readable", what + " after the rollback", {i});
-    if (!first) first = blame(history, "readable", what, {i});
+    if (is_rolled_back)
+      return rejecting(blame(history, "readable", what + " after the rollback", {i}));
+    if (!first) first = rejecting(blame(history, "readable", what, {i}));
   }
   return first;
 }
@@ -83,7 +84,7 @@ Verdict check_new_form(const History& history) {
     };
     if (std::ranges::any_of(history.sent, stores_it)) continue;
     const std::string what = "release 3 acknowledged " + name_of(one);
-    return blame(history, "new-form", what + " without storing it in the new form", {i});
+    return rejecting(blame(history, "new-form", what + " without storing it in the new form", {i}));
   }
   return {};
 }
@@ -135,7 +136,7 @@ Verdict check_order(const History& history, const char* photo, bool with_languag
   std::string what = name_of(read) + " returned " + read.reply["text"].dump();
   if (with_languages) what += " with the language " + read.reply["language"].dump();
   what += ", which no order of the edits explains";
-  return blame(history, with_languages ? "language-kept" : "linearizable", what, blamed);
+  return rejecting(blame(history, with_languages ? "language-kept" : "linearizable", what, blamed));
 }
 
 Verdict check_run(const History& history) {

@@ -81,10 +81,10 @@ Verdict check(const History& history) {
   for (const auto& [before, after] : moves) {
     const core::Duration gap = end_of(all[after]) - end_of(all[before]);
     if (gap >= disk_time) continue;
-    return blame(history, "one-writer",
-                 all[before].node + " and " + all[after].node + " acknowledged writes only " +
-                     ms_text(gap) + " apart",
-                 {before, after});
+    return rejecting(blame(history, "one-writer",
+                           all[before].node + " and " + all[after].node +
+                               " acknowledged writes only " + ms_text(gap) + " apart",
+                           {before, after}));
   }
   if (Verdict found = check_outages(history, writes)) return found;
   std::map<Instant, Indexes> by_fault;  // by the start of the latest fault

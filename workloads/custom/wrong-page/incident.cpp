@@ -27,10 +27,12 @@ Verdict check_request(const History& history, std::size_t index,
   if (one.reply.type() == "page") {
     const std::string& text = one.reply["text"].text();
     if (pages.contains(text) && text.starts_with(member + ":")) return {};
-    return blame(history, "own-page", member + " was shown the page \"" + text + "\"", {index});
+    return rejecting(
+        blame(history, "own-page", member + " was shown the page \"" + text + "\"", {index}));
   }
   if (has_fault(history, one.called - margin, one.called + margin)) return {};
-  return blame(history, "page-loads", member + " got no page, although all was well", {index});
+  return rejecting(
+      blame(history, "page-loads", member + " got no page, although all was well", {index}));
 }
 
 Verdict check(const History& history) {

@@ -346,7 +346,8 @@ class Node:
         """A write may be made, though its leader may be gone. A read has changed nothing."""
         for number, operation in list(self.operations.items()):
             reason = "" if operation.writes else self.obstacle_to(operation)
-            if reason or operation.until <= self.now or 0 < operation.forwarded_in < self.epoch:
+            begun_in = operation.forwarded_in or operation.newest["version"].epoch
+            if reason or operation.until <= self.now or (operation.writes and begun_in < self.epoch):
                 refused = {"type": "refused", "reason": reason or "too_old"}
                 self.end(number, {"type": "unknown"} if operation.writes else refused)
             elif not operation.writes and self.now - operation.asked_at >= self.config["silence_ms"] * MS:

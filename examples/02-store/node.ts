@@ -356,7 +356,7 @@ class Node {
     for (const [number, operation] of [...this.operations]) {
       const { until, askedAt, forwardedIn, writes, newest } = operation;
       const obstacle = writes ? "" : this.obstacleTo(operation);
-      if (obstacle || this.now >= until || (forwardedIn !== 0 && forwardedIn < this.epoch)) {
+      if (obstacle || this.now >= until || (writes && (forwardedIn || Number(newest.version.epoch)) < this.epoch)) {
         this.end(number, writes ? { type: "unknown" } : { type: "refused", reason: obstacle || "too_old" });
       } else if (!writes && this.now - askedAt >= this.config.silence_ms * MS) {
         operation.askedAt = this.now; // a message may have been lost

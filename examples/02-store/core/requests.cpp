@@ -143,12 +143,13 @@ void Store::end(Number number, const Result& result, Ready& ready) {
   answer(caller, result, ready);
 }
 
-/// A write was sent to others, so it may be made; perhaps to a leader that has died, and then its
-/// client need not wait for the time-out. A read has changed nothing.
+/// A write may still take effect, but a read has changed nothing. Replicas ignore a leader whose
+/// epoch is over, so that leader's writes need not wait for the timeout.
 void Store::give_up_waiting(Ready& ready) {
   for (auto next = operations_.begin(); next != operations_.end();) {
     const auto& [number, operation] = *next++;
-    const bool is_for_past_leader = operation.forwarded_in != 0 && operation.forwarded_in < epoch_;
+    const Epoch begun_in = std::max(operation.forwarded_in, operation.newest.version.epoch);
+    const bool is_for_past_leader = operation.writes && begun_in < epoch_;
     const auto obstacle = operation.writes ? std::nullopt : obstacle_to(operation);
     if (now_ < operation.until && !is_for_past_leader && !obstacle) continue;
     const Refused refused{obstacle.value_or(Refusal::too_old)};

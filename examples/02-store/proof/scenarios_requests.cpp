@@ -153,6 +153,21 @@ void give_up_early(Scenario& s) {
   s.expect_reply(read, "too_few_nodes");
 }
 
+void give_up_when_deposed(Scenario& s) {
+  s.config().request_timeout_ms = 60'000;
+  s.launch();
+  s.crash(3);
+  s.wait();
+  s.lose<Has>("acknowledgements");
+  const Scenario::Ticket write = s.request(2, put_photo("lake.jpg"));
+  s.boot(3);
+  s.wait(Scenario::steady - Scenario::heartbeat);
+  s.expect_reply(write, "pending");
+  s.wait(3 * Scenario::heartbeat);
+  s.expect_leader(3);
+  s.expect_reply(write, "unknown");
+}
+
 }  // namespace
 
 Topic requests_topic() {
@@ -169,7 +184,8 @@ Topic requests_topic() {
            {"100 bytes may wait for the disk", 3, limit_the_backlog},
            {"no replies arrive", 3, time_out},
            {"a read repeats its queries after --silence-ms", 3, retry_a_read},
-           {"the nodes that a request needs crash", 3, give_up_early}}};
+           {"the nodes that a request needs crash", 3, give_up_early},
+           {"the leader is replaced during a write", 3, give_up_when_deposed}}};
 }
 
 }  // namespace store

@@ -24,6 +24,9 @@ void Rooms::add_to(core::Digest& digest) const {
   for (const auto& [name, log] : room_logs_) digest.add(name).add(std::uint64_t{log});
   for (const Reset& reset : resets_) digest.add(reset.write).add(wire::encode(reset.opened));
   for (const auto& [id, disk] : server_disks_) digest.add(id).add(disk);
+  for (const auto& [id, batch] : batches_) {
+    digest.add(id).add(batch.room).add(batch.last).add(batch.retry_at);
+  }
   for (const auto& [name, room] : rooms_) {
     add(digest.add(name), room.history);
     digest.add(room.last_given);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <ranges>
 
 #include "core/overloaded.hpp"
 #include "presence.hpp"
@@ -199,6 +200,7 @@ void Rooms::on_report(core::NodeId from, const Report& report, Ready& ready) {
     const Number last = follow.log == log_of(follow.room) ? follow.last : 0;
     server.rooms[follow.room] = {last, follow.people};
   }
+  if (is_batch_in_flight(from)) return;
   std::uint64_t budget = config_.news_bytes;
   for (const Follow& follow : report.rooms) {
     Followed& followed = server.rooms.at(follow.room);
@@ -211,6 +213,28 @@ void Rooms::on_report(core::NodeId from, const Report& report, Ready& ready) {
     if (fingerprint_of(presence) == follow.presence) continue;
     ready.messages.push_back({from, core::Lane::control, presence});
   }
+  constexpr std::uint64_t large_batch_bytes = 256 << 10;  // a smaller batch is cheap to repeat
+  if (config_.news_bytes - budget >= large_batch_bytes) note_batch(from, ready);
+}
+
+void Rooms::note_batch(core::NodeId to, const Ready& ready) {
+  const core::Instant retry_at = now_.mono + std::chrono::milliseconds(config_.ask_again_ms);
+  for (const core::Send<Protocol>& sent : std::views::reverse(ready.messages)) {
+    const News* news = std::get_if<News>(&sent.message);
+    if (news == nullptr || news->messages.empty()) continue;
+    batches_[to] = {news->room, news->messages.back().number, retry_at};
+    return;
+  }
+}
+
+/// A report that was sent before the batch arrived asks for the same messages again. Every repeated
+/// batch would cause another such report, until the server received little else than duplicates.
+bool Rooms::is_batch_in_flight(core::NodeId to) const {
+  const auto batch = batches_.find(to);
+  if (batch == batches_.end() || now_.mono >= batch->second.retry_at) return false;
+  const auto& reported = servers_.at(to).rooms;
+  const auto room = reported.find(batch->second.room);
+  return room != reported.end() && room->second.sent < batch->second.last;
 }
 
 /// A whole room at once, since people wait for it. But a server that has just started lacks all of

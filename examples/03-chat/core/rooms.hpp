@@ -44,6 +44,7 @@ class Rooms {
   core::Violation check(bool full) const;
 
   // The state, for those who show or judge it.
+  const Config& config() const { return config_; }
   Log log() const { return log_; }
   const std::map<std::string, Room>& rooms() const { return rooms_; }
   Presence presence_of(const std::string& room) const;
@@ -59,6 +60,13 @@ class Rooms {
     std::pair<std::uint64_t, std::uint64_t> report;  // the newest: incarnation and count
     core::Instant heard_at;
     std::map<std::string, Followed> rooms;
+  };
+
+  /// A large batch of history that was sent to a server, identified by its last message.
+  struct Batch {
+    std::string room;
+    Number last = 0;
+    core::Instant retry_at;
   };
 
   /// On its way to the disk, and who wants to know when it is there.
@@ -101,6 +109,8 @@ class Rooms {
   void on_report(core::NodeId from, const Report& report, Ready& ready);
   void send_news(core::NodeId to, const std::string& room, Followed& followed,
                  std::uint64_t& budget, Ready& ready);
+  void note_batch(core::NodeId to, const Ready& ready);
+  bool is_batch_in_flight(core::NodeId to) const;
   const History& history_of(const std::string& room) const;
   bool is_silent(const Server& server) const;
   bool knows_who_is_there() const;
@@ -131,6 +141,7 @@ class Rooms {
   History none_;                          // of any other room
   std::map<core::NodeId, Server> servers_;
   std::map<core::NodeId, core::DiskId> server_disks_;
+  std::map<core::NodeId, Batch> batches_;  // the latest for each server
 
   // The disk.
   core::Journal<Protocol, Saving> journal_;

@@ -64,6 +64,8 @@ class Sessions {
 
   // The state, for those who show or judge it.
   const std::map<std::string, Copy>& copies() const { return copies_; }
+  const Config& config() const { return config_; }
+  std::uint64_t pending_requests() const { return questions_.size(); }
   /// Whether the broker has responded within the last `silence_ms`.
   bool has_broker() const;
 

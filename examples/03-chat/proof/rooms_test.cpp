@@ -85,6 +85,23 @@ TEST_F(ChatBroker, ServesAServerWhoseDiskWasRolledBack) {
   EXPECT_FALSE(receive(older).messages.empty());
 }
 
+TEST_F(ChatBroker, RepeatsALargeBatchOnlyAfterATimeout) {
+  receive(Forward{1, "Ann", Say{"alps", "large", 0, std::string(300'000, 'x')}});
+  sync();
+  std::uint64_t count = 0;
+  const auto gets_news = [&](Number last) {
+    const Ready ready = receive(Report{1, ++count, {{"alps", position().log, last, {}, 0}}});
+    return !ready.messages.empty() && std::holds_alternative<News>(ready.messages[0].message);
+  };
+  EXPECT_TRUE(gets_news(0));
+  EXPECT_FALSE(gets_news(0));
+  now_.mono += std::chrono::milliseconds(Config{}.ask_again_ms);
+  EXPECT_TRUE(gets_news(0));
+  say("next");
+  sync();
+  EXPECT_TRUE(gets_news(1));  // the batch has arrived
+}
+
 TEST_F(ChatBroker, AcknowledgesADeletionOnlyWhenItIsDurable) {
   say("before");
   EXPECT_TRUE(delete_room().replies.empty());

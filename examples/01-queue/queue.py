@@ -3,7 +3,9 @@
 queue_support.py sets the clocks (self.mono and self.wall) and calls step() for each event.
 """
 
+import bisect
 import heapq
+from collections import Counter
 from dataclasses import dataclass, field
 
 from queue_support import MS, Core, Json, serve
@@ -18,7 +20,7 @@ class Task:
     enqueued_at: int
     state: str = "pending"  # then "processing"; in the end "failed": a dead letter
     attempts: int = 0
-    until: int = 0  # when its lease or its pause is over
+    until: int | None = None  # when its lease or its pause is over
     lease: Json | None = None  # the token of who holds it
     told: Json = field(default_factory=dict)  # what else there is to say about it in this state
 
@@ -28,14 +30,26 @@ class Queue(Core):
         super().__init__(config, seed)
         self.last_task = self.last_lease = 0
         self.tasks: dict[int, Task] = {}  # but those that are done
-        self.timed: dict[int, Task] = {}  # of them those with a lease or a pause
+        self.timers: list[tuple[int, int]] = []  # a heap of (until, task ID)
         self.available: dict[str, list[int]] = {}  # by queue, a heap: the oldest comes next
-        self.done: dict[str, int] = {}  # by queue: how many
+        self.dead: dict[str, list[int]] = {}  # by queue, sorted
+        self.counts: dict[str, Counter[str]] = {}  # by queue and state
         self.waiting: list[tuple[int, Json]] = []  # requests that found no task, and until when
 
     def next_timeout(self) -> int | None:
-        times = [task.until for task in self.timed.values()] + [until for until, _ in self.waiting]
+        times = [until for until, _ in self.waiting]
+        if self.next_timed():
+            times.append(self.timers[0][0])
         return min(times, default=None)
+
+    def next_timed(self) -> Task | None:
+        """The task whose timer ends first. An ack or an extension leaves an outdated timer, which is dropped here."""
+        while self.timers:
+            until, id = self.timers[0]
+            if id in self.tasks and self.tasks[id].until == until:
+                return self.tasks[id]
+            heapq.heappop(self.timers)
+        return None
 
     def step(self, event: Json) -> None:
         self.end_what_is_over()  # judged by the time, whether or not a timeout was told
@@ -66,9 +80,11 @@ class Queue(Core):
         self.reply(asked, result)
 
     def on_enqueue(self, queue: str, new: list[Json]) -> Json:
-        length = sum(task.queue == queue for task in self.tasks.values())
-        if length + len(new) > self.config["max_queue_length"]:
+        counts = self.counts.get(queue, Counter())
+        if counts.total() - counts["completed"] + len(new) > self.config["max_queue_length"]:
             return {"type": "refused", "reason": "queue_full"}
+        self.counts[queue] = counts
+        counts["pending"] += len(new)
         ids = []
         for one in new:
             self.last_task += 1
@@ -77,7 +93,6 @@ class Queue(Core):
             self.tasks[task.id] = task
             self.put(task, "pending", one["delay_ms"], "not_before")
             ids.append(str(task.id))
-        self.done.setdefault(queue, 0)
         return {"type": "enqueued", "tasks": ids}
 
     def hand_out(self, command: Json) -> list[Json]:
@@ -104,14 +119,20 @@ class Queue(Core):
         elif command["type"] == "extend":
             self.put(task, "processing", command["visibility_ms"], "expires_at")
         else:
-            self.done[task.queue] += 1
-            del self.tasks[task.id], self.timed[task.id]
+            self.set_state(task, "completed")
+            del self.tasks[task.id]
         return True
 
+    def set_state(self, task: Task, state: str) -> None:
+        self.counts[task.queue][task.state] -= 1
+        self.counts[task.queue][state] += 1
+        task.state, task.until = state, None
+
     def put(self, task: Task, state: str, for_ms: int, until: str) -> None:
-        task.state, task.until = state, self.mono + for_ms * MS
+        self.set_state(task, state)
+        task.until = self.mono + for_ms * MS
         task.told = {until: str(self.wall + for_ms * MS)}
-        self.timed[task.id] = task
+        heapq.heappush(self.timers, (task.until, task.id))
 
     def give_back(self, task: Task, reason: str) -> None:
         """After a pause, which doubles with each attempt and is half by chance, somebody else gets
@@ -121,15 +142,16 @@ class Queue(Core):
             grown = self.config["backoff_ms"] << task.attempts - 1
             most = min(grown, self.config["max_backoff_ms"])
             return self.put(task, "pending", self.random.randint(most // 2, most), "not_before")
-        task.state, task.told = "failed", {"ended_at": str(self.wall), "reason": reason}
-        del self.timed[task.id]
+        self.set_state(task, "failed")
+        task.told = {"ended_at": str(self.wall), "reason": reason}
+        bisect.insort(self.dead.setdefault(task.queue, []), task.id)
 
     def end_what_is_over(self) -> None:
-        for task in [task for task in self.timed.values() if task.until <= self.mono]:
+        while (task := self.next_timed()) and self.timers[0][0] <= self.mono:
             if task.state == "processing":
                 self.give_back(task, "expired")
             else:
-                del self.timed[task.id]
+                task.until = None
                 heapq.heappush(self.available.setdefault(task.queue, []), task.id)
 
     def serve_waiting(self) -> None:
@@ -139,24 +161,26 @@ class Queue(Core):
             leased = self.hand_out(asked["command"])
             if leased or until <= self.mono:
                 self.reply(asked, {"type": "leased", "tasks": leased})
+            elif len(self.waiting) >= self.config["max_waiting"]:
+                self.reply(asked, {"type": "refused", "reason": "too_many_waiting"})
             else:
                 self.waiting.append((until, asked))
 
     def on_list_dead(self, queue: str, after: int, most: int) -> Json:
+        ids = self.dead.get(queue, [])
+        first = bisect.bisect_right(ids, after)
+        page = [self.tasks[id] for id in ids[first : first + most]]
         dead = [{"task": str(task.id), "queue": task.queue, "state": task.state,
                  "attempts": task.attempts, "max_attempts": task.max_attempts,
                  "enqueued_at": str(task.enqueued_at), "payload": task.payload, **task.told}
-                for task in self.tasks.values()
-                if task.state == "failed" and task.queue == queue and task.id > after]
-        return {"type": "dead_letters", "tasks": dead[:most], "more": len(dead) > most}
+                for task in page]
+        return {"type": "dead_letters", "tasks": dead, "more": len(ids) > first + most}
 
     def queue_infos(self) -> list[Json]:
         infos = []
-        for queue, done in sorted(self.done.items()):
-            states = [task.state for task in self.tasks.values() if task.queue == queue]
-            counts = {"completed": str(done), "delayed": "0", "dropped": "0", "waiting": "0",
-                      "oldest_ms": "0"}
-            counts |= {one: str(states.count(one)) for one in ("pending", "processing", "failed")}
+        for queue, by_state in sorted(self.counts.items()):
+            counts = {"delayed": "0", "dropped": "0", "waiting": "0", "oldest_ms": "0"}
+            counts |= {state: str(by_state[state]) for state in ("pending", "processing", "failed", "completed")}
             settings = {"max_length": 0, "max_attempts": 0, "dead_letters_to": ""}
             infos.append({"queue": queue, "settings": settings, "counts": counts})
         return infos

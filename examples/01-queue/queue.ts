@@ -5,25 +5,77 @@ import { isDeepStrictEqual } from "node:util";
 import type { Command, Event, Held, Json, Request } from "./queue_support.ts";
 import { Core, MS, refused, serve } from "./queue_support.ts";
 
+type State = "pending" | "processing" | "failed" | "completed"; // failed: a dead letter
+
 type Task = {
   id: number;
   queue: string;
   payload: string; // base64, as received
   max_attempts: number;
   enqueued_at: string;
-  state: "pending" | "processing" | "failed"; // failed: a dead letter
+  state: State;
   attempts: number;
-  until: number; // when its lease or its pause is over
+  until?: number; // when its lease or its pause is over
   lease?: Json; // the token of who holds it
   told: Record<string, string>; // what else there is to say about it in this state
 };
+
+type Entry = { key: number; id: number };
+
+// A binary heap of task IDs, with the lowest key on top. JavaScript has no heap of its own.
+class Heap {
+  private entries: Entry[] = []; // no key is lower than its parent's, which is at (index - 1) >> 1
+
+  top(): Entry | undefined {
+    return this.entries[0];
+  }
+
+  push(entry: Entry): void {
+    let at = this.entries.length;
+    for (; at > 0 && entry.key < this.entries[(at - 1) >> 1].key; at = (at - 1) >> 1) {
+      this.entries[at] = this.entries[(at - 1) >> 1];
+    }
+    this.entries[at] = entry;
+  }
+
+  pop(): Entry {
+    const { entries } = this;
+    const [top, last] = [entries[0], entries[entries.length - 1]];
+    let at = 0;
+    for (let child = 1; child < entries.length; at = child, child = 2 * at + 1) {
+      if (child + 1 < entries.length && entries[child + 1].key < entries[child].key) child++;
+      if (last.key <= entries[child].key) break;
+      entries[at] = entries[child];
+    }
+    entries[at] = last;
+    entries.pop();
+    return top;
+  }
+}
+
+class TaskQueue {
+  available = new Heap(); // by ID: the oldest comes next
+  dead: Task[] = []; // sorted by ID
+  counts: Record<State, number> = { pending: 0, processing: 0, failed: 0, completed: 0 };
+
+  // The index of the first dead letter with a higher ID, by binary search.
+  deadAfter(id: number): number {
+    let [low, high] = [0, this.dead.length];
+    while (low < high) {
+      const middle = (low + high) >> 1;
+      if (this.dead[middle].id <= id) low = middle + 1;
+      else high = middle;
+    }
+    return low;
+  }
+}
 
 class Queue extends Core {
   private lastTask = 0;
   private lastLease = 0;
   private tasks = new Map<number, Task>(); // but those that are done; the oldest first
-  private timed = new Map<number, Task>(); // of them those with a lease or a pause
-  private done = new Map<string, number>(); // by queue: how many
+  private timers = new Heap(); // by `until`
+  private queues = new Map<string, TaskQueue>();
   private waiting: { until: number; asked: Request }[] = []; // found no task
 
   step(input: Event): void {
@@ -37,8 +89,16 @@ class Queue extends Core {
   }
 
   nextTimeout(): number {
-    const timers = [...this.timed.values(), ...this.waiting];
-    return timers.reduce((earliest, { until }) => Math.min(earliest, until), Infinity);
+    return this.waiting.reduce((earliest, { until }) => Math.min(earliest, until), this.nextTimer());
+  }
+
+  // When the first timer ends. An ack or an extension leaves an outdated timer, which is dropped here.
+  private nextTimer(): number {
+    for (let timer = this.timers.top(); timer; timer = this.timers.top()) {
+      if (this.tasks.get(timer.id)?.until === timer.key) return timer.key;
+      this.timers.pop();
+    }
+    return Infinity;
   }
 
   private onRequest(asked: Request, command = asked.command): void {
@@ -63,12 +123,15 @@ class Queue extends Core {
 
   private onEnqueue(queue: string, tasks: Command["tasks"]): Json {
     const { max_queue_length, default_attempts } = this.config;
-    if (this.tasksOf(queue).length + tasks.length > max_queue_length) return refused("queue_full");
-    this.done.set(queue, this.done.get(queue) ?? 0);
+    const target = this.queueNamed(queue);
+    const { pending, processing, failed } = target.counts;
+    if (pending + processing + failed + tasks.length > max_queue_length) return refused("queue_full");
+    this.queues.set(queue, target);
+    target.counts.pending += tasks.length;
     const ids = tasks.map(({ payload, max_attempts, delay_ms }) => {
       const [id, enqueued_at] = [++this.lastTask, String(this.wall)];
       const task: Task = { id, queue, payload, max_attempts: max_attempts || default_attempts,
-        enqueued_at, state: "pending", attempts: 0, until: 0, told: {} };
+        enqueued_at, state: "pending", attempts: 0, told: {} };
       this.tasks.set(id, task);
       this.put(task, "pending", delay_ms, "not_before");
       return String(id);
@@ -77,8 +140,10 @@ class Queue extends Core {
   }
 
   private handOut(command: Command): Json[] {
-    const pending = this.tasksOf(command.queue, "pending").filter(({ id }) => !this.timed.has(id));
-    return pending.slice(0, command.max).map((task) => {
+    const { available } = this.queueNamed(command.queue);
+    const oldest: Task[] = [];
+    while (available.top() && oldest.length < command.max) oldest.push(this.tasks.get(available.pop().id)!);
+    return oldest.map((task) => {
       task.lease = { incarnation: this.incarnation, number: String(++this.lastLease) };
       this.put(task, "processing", command.visibility_ms, "expires_at");
       const { id, payload, max_attempts, lease, told } = task;
@@ -95,18 +160,25 @@ class Queue extends Core {
     } else if (type === "nack") {
       this.giveBack(task, "nacked");
     } else {
-      this.done.set(queue, this.done.get(queue)! + 1);
+      this.setState(task, "completed");
       this.tasks.delete(task.id);
-      this.timed.delete(task.id);
     }
     return true;
   }
 
-  private put(task: Task, state: "pending" | "processing", forMs: number, until: string): void {
+  private setState(task: Task, state: State): void {
+    const { counts } = this.queueNamed(task.queue);
+    counts[task.state]--;
+    counts[state]++;
     task.state = state;
+    delete task.until;
+  }
+
+  private put(task: Task, state: "pending" | "processing", forMs: number, until: string): void {
+    this.setState(task, state);
     task.until = this.mono + forMs * MS;
     task.told = { [until]: String(this.wall + forMs * MS) };
-    this.timed.set(task.id, task);
+    this.timers.push({ key: task.until, id: task.id });
   }
 
   // After a pause, which doubles with each attempt and is half by chance, somebody else gets it;
@@ -119,15 +191,18 @@ class Queue extends Core {
       const pauseMs = halfMs + Math.floor(halfMs * this.random());
       return this.put(task, "pending", pauseMs, "not_before");
     }
-    task.state = "failed";
+    this.setState(task, "failed");
     task.told = { ended_at: String(this.wall), reason };
-    this.timed.delete(task.id);
+    const queue = this.queueNamed(task.queue);
+    queue.dead.splice(queue.deadAfter(task.id), 0, task);
   }
 
   private endWhatIsOver(): void {
-    for (const task of [...this.timed.values()].filter((one) => one.until <= this.mono)) {
-      this.timed.delete(task.id); // a pending one can be had from here on
+    while (this.nextTimer() <= this.mono) {
+      const task = this.tasks.get(this.timers.pop().id)!;
+      delete task.until;
       if (task.state === "processing") this.giveBack(task, "expired");
+      else this.queueNamed(task.queue).available.push({ key: task.id, id: task.id });
     }
   }
 
@@ -139,26 +214,30 @@ class Queue extends Core {
       this.reply(asked, { type: "leased", tasks });
       return false;
     });
+    for (const { asked } of this.waiting.splice(this.config.max_waiting)) {
+      this.reply(asked, refused("too_many_waiting"));
+    }
   }
 
   private onListDead(queue: string, after: number, most: number): Json {
-    const dead = this.tasksOf(queue, "failed").filter((task) => task.id > after);
+    const first = this.queueNamed(queue).deadAfter(after);
+    const dead = this.queueNamed(queue).dead.slice(first, first + most + 1);
     const tasks = dead.slice(0, most).map(({ id, until, lease, told, ...task }) => (
       { task: String(id), ...task, ...told }));
     return { type: "dead_letters", tasks, more: dead.length > most };
   }
 
-  private tasksOf(queue: string, state?: string): Task[] {
-    const fits = (task: Task) => task.queue === queue && (!state || task.state === state);
-    return [...this.tasks.values()].filter(fits);
+  // A queue that does not exist yet is empty.
+  private queueNamed(name: string): TaskQueue {
+    return this.queues.get(name) ?? new TaskQueue();
   }
 
   queueInfos(): Json[] {
-    return [...this.done].sort().map(([queue, done]) => {
-      const count = (state: string) => String(this.tasksOf(queue, state).length);
+    return [...this.queues.keys()].sort().map((queue) => {
+      const count = (state: State) => String(this.queueNamed(queue).counts[state]);
       const no = { delayed: "0", dropped: "0", waiting: "0", oldest_ms: "0" };
       const counts = { pending: count("pending"), processing: count("processing"),
-        failed: count("failed"), completed: String(done), ...no };
+        failed: count("failed"), completed: count("completed"), ...no };
       const settings = { max_length: 0, max_attempts: 0, dead_letters_to: "" };
       return { queue, settings, counts };
     });

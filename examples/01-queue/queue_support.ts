@@ -200,7 +200,7 @@ export type Event =
   | { type: "closed"; session: string } // its client has disconnected, and must get no more replies
   | { type: "timeout" };
 
-type Config = { max_queue_length: number; default_attempts: number; backoff_ms: number; max_backoff_ms: number };
+type Config = Record<"max_queue_length" | "max_waiting" | "default_attempts" | "backoff_ms" | "max_backoff_ms", number>;
 type Line = {
   now: { mono: string; wall: string };
   input: Event;

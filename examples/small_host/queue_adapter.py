@@ -11,7 +11,8 @@ from .host import Host, MakeCore
 from .log import Json
 from .options import read_options
 
-CONFIG = {"max_queue_length": 100_000, "default_attempts": 5, "backoff_ms": 1000, "max_backoff_ms": 300_000}
+CONFIG = {"max_queue_length": 100_000, "default_attempts": 5, "backoff_ms": 1000, "max_backoff_ms": 300_000,
+          "max_waiting": 512}  # long polls; this host has no more connections than that
 MAX_PAYLOAD_BYTES = 64 * 2**10
 MAX_BATCH = 100
 MAX_DEPTH = 64

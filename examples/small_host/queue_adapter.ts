@@ -5,7 +5,8 @@ import { Host, type MakeCore } from "./host.ts";
 import type { Json } from "./log.ts";
 import { readOptions } from "./options.ts";
 
-const CONFIG = { max_queue_length: 100_000, default_attempts: 5, backoff_ms: 1000, max_backoff_ms: 300_000 };
+const CONFIG = { max_queue_length: 100_000, default_attempts: 5, backoff_ms: 1000, max_backoff_ms: 300_000,
+  max_waiting: 512 }; // long polls; this host has no more connections than that
 const MAX_PAYLOAD_BYTES = 64 * 2 ** 10;
 const MAX_BATCH = 100;
 const MAX_DEPTH = 64;

@@ -74,7 +74,10 @@ void Queue::on_request(const core::Now& now, const core::Request<Protocol>& requ
 /// it holds come back when their leases expire: a worker may have lost its connection and still be
 /// at work.
 void Queue::on_closed(core::SessionId session) {
-  std::erase_if(waiting_, [&](const Waiting& wait) { return wait.caller.session == session; });
+  for (auto next = waiting_.begin(); next != waiting_.end();) {
+    const auto& [number, wait] = *next++;
+    if (wait.caller.session == session) remove_poll(number);
+  }
   journal_.forget([&](const Reply& reply) { return reply.session == session; });
 }
 
@@ -110,7 +113,7 @@ void Queue::on_lease(const core::Now& now, Caller caller, const Lease& command, 
   if (waiting_.size() >= config_.max_waiting) {
     return answer(caller, Refused{Refusal::too_many_waiting}, out);
   }
-  waiting_.push_back({caller, command, now.mono + std::chrono::milliseconds(command.wait_ms)});
+  add_poll({caller, command, now.mono + std::chrono::milliseconds(command.wait_ms)});
 }
 
 void Queue::on_ack(const core::Now& now, Caller caller, const Ack& command, Decisions& out) {
@@ -219,33 +222,76 @@ void Queue::on_list_dead(Caller caller, const ListDead& command, Decisions& out)
 /// Nothing is written when a delay is over: a restart would find out by itself.
 void Queue::on_deadlines(const core::Now& now, Decisions& out) {
   while (!deadlines_.empty() && deadlines_.begin()->first <= now.mono) {
-    const TaskId id = deadlines_.begin()->second;
-    Task& task = tasks_.at(id);
-    if (std::holds_alternative<Delayed>(task.place)) {
-      put(id, task, Available{});
-    } else {
-      give_back(now, id, ReturnReason::expired, out);
-    }
+    give_back(now, deadlines_.begin()->second, ReturnReason::expired, out);
+  }
+  while (!delays_.empty() && delays_.begin()->first <= now.mono) {
+    const TaskId id = delays_.begin()->second;
+    put(id, tasks_.at(id), Available{});
   }
 }
 
-/// Whoever has waited longest comes first.
+/// Whoever has waited longest comes first. Only polls that have expired or may get a task are
+/// visited, so idle workers cost nothing.
 void Queue::serve_waiting(const core::Now& now, Decisions& out) {
-  std::erase_if(waiting_, [&](const Waiting& wait) {
+  std::set<std::uint64_t> due;
+  for (const auto& [until, number] : polls_by_deadline_) {
+    if (now.mono < until) break;
+    due.insert(number);
+  }
+  const auto add_next = [&](const std::string& queue, std::uint64_t after) {
+    if (!has_available(queue)) return;
+    if (const auto next = next_poll(queue, after)) due.insert(*next);
+  };
+  for (const std::string& queue : refilled_) add_next(queue, 0);
+  while (!due.empty()) {
+    const std::uint64_t number = due.extract(due.begin()).value();
+    const Waiting& wait = waiting_.at(number);
     Leased leased{grant(now, wait.command, out)};
-    if (leased.tasks.empty() && now.mono < wait.until) return false;
+    add_next(wait.command.queue, number);
+    if (leased.tasks.empty() && now.mono < wait.until) continue;
     answer(wait.caller, std::move(leased), out);
-    return true;
+    remove_poll(number);
+  }
+  // A queue remains only while its workers are at their limit of leases.
+  std::erase_if(refilled_, [&](const std::string& queue) {
+    return !has_available(queue) || !next_poll(queue, 0);
   });
 }
 
 std::optional<core::Instant> Queue::next_timeout() const {
   std::optional<core::Instant> next;
-  if (!deadlines_.empty()) next = deadlines_.begin()->first;
-  for (const Waiting& wait : waiting_) {
-    if (!next || wait.until < *next) next = wait.until;
-  }
+  const auto wake_by = [&](core::Instant time) { next = std::min(time, next.value_or(time)); };
+  if (!deadlines_.empty()) wake_by(deadlines_.begin()->first);
+  if (!delays_.empty()) wake_by(delays_.begin()->first);
+  if (!waiting_.empty()) wake_by(polls_by_deadline_.begin()->first);
   return next;
+}
+
+// ---- Long polls ---------------------------------------------------------------------------------
+
+void Queue::add_poll(Waiting wait) {
+  const std::uint64_t number = waiting_.empty() ? 1 : waiting_.rbegin()->first + 1;
+  polls_by_queue_.insert({wait.command.queue, number});
+  polls_by_deadline_.insert({wait.until, number});
+  waiting_.emplace(number, std::move(wait));
+}
+
+void Queue::remove_poll(std::uint64_t number) {
+  const Waiting& wait = waiting_.at(number);
+  polls_by_queue_.erase({wait.command.queue, number});
+  polls_by_deadline_.erase({wait.until, number});
+  waiting_.erase(number);
+}
+
+std::optional<std::uint64_t> Queue::next_poll(const std::string& queue, std::uint64_t after) const {
+  const auto next = polls_by_queue_.upper_bound({queue, after});
+  if (next == polls_by_queue_.end() || next->first != queue) return {};
+  return next->second;
+}
+
+bool Queue::has_available(const std::string& queue) const {
+  const auto found = queues_.find(queue);
+  return found != queues_.end() && !found->second.available.empty();
 }
 
 // ---- What handlers are made of ------------------------------------------------------------------

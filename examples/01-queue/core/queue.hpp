@@ -92,6 +92,7 @@ class Queue {
     std::uint32_t attempts = 0;  // how often it was leased in this queue
     std::uint32_t hops = 0;      // how often it came here from another queue's dead letters
     Place place;
+    core::Instant available_at = {};  // when it last became available, or was recovered
   };
 
   /// What is left of a task that is completed.
@@ -123,6 +124,18 @@ class Queue {
   TaskInfo info(TaskId id, const Task& task) const;
   std::uint64_t incarnation() const { return incarnation_; }
   const core::Now& now() const { return now_; }  // of the last step
+  const Config& config() const { return config_; }
+
+  /// Over all queues.
+  struct Totals {
+    std::uint64_t stored_bytes = 0;
+    std::uint64_t keys = 0;
+    std::uint64_t leases = 0;
+    std::uint64_t long_polls = 0;
+    std::uint64_t moved = 0;                     // available tasks that dead_letters_to has moved
+    std::optional<core::Instant> backlog_since;  // the earliest available_at of the other tasks
+  };
+  Totals totals() const;
 
  private:
   /// Whom to answer.
@@ -176,6 +189,12 @@ class Queue {
   void on_deadlines(const core::Now& now, Decisions& out);
   void serve_waiting(const core::Now& now, Decisions& out);
 
+  // Long polls are numbered in order of arrival, from 1.
+  void add_poll(Waiting wait);
+  void remove_poll(std::uint64_t number);
+  std::optional<std::uint64_t> next_poll(const std::string& queue, std::uint64_t after) const;
+  bool has_available(const std::string& queue) const;
+
   // What handlers are made of.
   TaskId enqueue(const core::Now& now, const std::string& queue, const NewTask& task,
                  Decisions& out);
@@ -221,7 +240,7 @@ class Queue {
   void apply_one(const core::Now& now, const KeysPacked& record);
   TaskQueue& make_queue(const std::string& name);
   void put(TaskId id, Task& task, Place place);
-  void enter(TaskId id, const Task& task);
+  void enter(TaskId id, Task& task);
   void leave(TaskId id, const Task& task);
   Task take_out(TaskId id);
 
@@ -239,6 +258,7 @@ class Queue {
   core::Violation check_task(TaskId id, const Task& task) const;
   core::Violation check_totals() const;
   core::Violation check_places() const;
+  core::Violation check_backlog() const;
   core::Violation check_queues() const;
   core::Violation check_keys() const;
   core::Violation check_waiting() const;
@@ -257,14 +277,20 @@ class Queue {
   TaskId next_task_{1};
 
   // What follows from it.
-  std::set<std::pair<core::Instant, TaskId>> deadlines_;  // of all leases and delays
+  std::set<std::pair<core::Instant, TaskId>> deadlines_;  // of all leases
+  std::set<std::pair<core::Instant, TaskId>> delays_;     // when each delay ends
   std::map<std::string, std::uint32_t> leases_of_;        // by worker; none: no entry
   std::uint64_t leases_ = 0;
   std::uint64_t stored_bytes_ = 0;
+  std::uint64_t moved_ = 0;                         // available tasks with hops
+  std::map<core::Instant, std::uint64_t> backlog_;  // counts the others, by available_at
 
   // What a restart forgets.
   std::uint64_t next_lease_ = 1;
-  std::vector<Waiting> waiting_;  // in order of arrival
+  std::map<std::uint64_t, Waiting> waiting_;  // the long polls, by number
+  std::set<std::pair<std::string, std::uint64_t>> polls_by_queue_;
+  std::set<std::pair<core::Instant, std::uint64_t>> polls_by_deadline_;
+  std::set<std::string> refilled_;  // queues that have both available tasks and long polls
   core::Journal<Protocol, Reply> journal_;
   std::optional<Snapshot> snapshot_;  // that is being written
   std::uint64_t log_bytes_ = 0;       // about, since the last snapshot was begun

@@ -52,7 +52,8 @@ void add(core::Digest& digest, const Settings& settings) {
 
 }  // namespace
 
-/// The sets and counters in a TaskQueue follow from the tasks, and need not be added.
+/// The sets and counters in a TaskQueue follow from the tasks, and need not be added. Only the
+/// metrics depend on available_at.
 std::uint64_t Queue::digest() const {
   core::Digest digest;
   digest.add(prng_.state()).add(incarnation_).add(now_.mono).add(now_.wall);
@@ -70,7 +71,7 @@ std::uint64_t Queue::digest() const {
     add(digest, queue.settings);
   }
   keys_.add_to(digest);
-  for (const Waiting& wait : waiting_) {
+  for (const auto& [number, wait] : waiting_) {
     digest.add(wait.caller.session).add(wait.caller.request).add(wait.until);
     digest.add(wait.command.queue).add(wait.command.worker).add(std::uint64_t{wait.command.max});
     digest.add(std::uint64_t{wait.command.visibility_ms});

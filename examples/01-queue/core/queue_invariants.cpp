@@ -61,6 +61,7 @@ core::Violation Queue::check_invariants(bool full) const {
     if (const auto violation = check_task(id, task)) return violation;
   }
   if (const auto violation = check_places()) return violation;
+  if (const auto violation = check_backlog()) return violation;
   if (const auto violation = check_queues()) return violation;
   if (const auto violation = check_keys()) return violation;
   if (const auto violation = check_waiting()) return violation;
@@ -94,8 +95,8 @@ core::Violation Queue::check_task(TaskId id, const Task& task) const {
   }
   if (const Delayed* delayed = std::get_if<Delayed>(&task.place)) {
     if (is_last) return about(id, "is waiting for another attempt" + after_attempts(task));
-    if (!deadlines_.contains({delayed->period.until, id})) {
-      return about(id, "is delayed, but the end of its delay is not in deadlines_");
+    if (!delays_.contains({delayed->period.until, id})) {
+      return about(id, "is delayed, but the end of its delay is not in delays_");
     }
     return {};
   }
@@ -109,8 +110,9 @@ core::Violation Queue::check_task(TaskId id, const Task& task) const {
 
 /// Every task that ever was is live, failed, completed or dropped.
 core::Violation Queue::check_totals() const {
-  if (!deadlines_.empty() && deadlines_.begin()->first <= now_.mono) {
-    return about(deadlines_.begin()->second, "has a deadline in the past that was not handled");
+  for (const auto* timed : {&deadlines_, &delays_}) {
+    if (timed->empty() || timed->begin()->first > now_.mono) continue;
+    return about(timed->begin()->second, "has a deadline in the past that was not handled");
   }
   std::uint64_t total = 0;
   for (const auto& [name, queue] : queues_) {
@@ -147,6 +149,7 @@ core::Violation Queue::check_places() const {
   std::map<std::string, std::uint32_t> leases_of;
   std::set<LeaseToken> tokens;
   std::set<std::pair<core::Instant, TaskId>> deadlines;
+  std::set<std::pair<core::Instant, TaskId>> delays;
   std::uint64_t stored_bytes = 0;
   for (const auto& [id, task] : tasks_) {
     stored_bytes += stored_size(task.payload);
@@ -155,7 +158,7 @@ core::Violation Queue::check_places() const {
     if (std::holds_alternative<Failed>(task.place)) queue.failed.insert(id);
     if (const Delayed* delayed = std::get_if<Delayed>(&task.place)) {
       ++queue.delayed;
-      deadlines.insert({delayed->period.until, id});
+      delays.insert({delayed->period.until, id});
     }
     if (const Held* held = std::get_if<Held>(&task.place)) {
       ++queue.held;
@@ -190,6 +193,20 @@ core::Violation Queue::check_places() const {
   if (deadlines != deadlines_)
     return misindexed("deadlines_", deadlines_, deadlines,
                       &std::pair<core::Instant, TaskId>::second);
+  if (delays != delays_)
+    return misindexed("delays_", delays_, delays, &std::pair<core::Instant, TaskId>::second);
+  return {};
+}
+
+core::Violation Queue::check_backlog() const {
+  std::uint64_t moved = 0;
+  std::map<core::Instant, std::uint64_t> backlog;
+  for (const auto& [id, task] : tasks_) {
+    if (!std::holds_alternative<Available>(task.place)) continue;
+    ++(task.hops > 0 ? moved : backlog[task.available_at]);
+  }
+  if (moved != moved_) return miscounted("moved_", moved_, moved);
+  if (backlog != backlog_) return "backlog_ differs from a recount of the available tasks";
   return {};
 }
 
@@ -234,7 +251,7 @@ core::Violation Queue::check_keys() const {
 
 /// Nobody waits for a task that lies there.
 core::Violation Queue::check_waiting() const {
-  for (const Waiting& wait : waiting_) {
+  for (const auto& [number, wait] : waiting_) {
     if (wait.until <= now_.mono)
       return "a long poll of " + wait.command.worker + " is still waiting after its deadline";
     const auto queue = queues_.find(wait.command.queue);

@@ -165,14 +165,21 @@ void Queue::put(TaskId id, Task& task, Place place) {
   enter(id, task);
 }
 
-void Queue::enter(TaskId id, const Task& task) {
+void Queue::enter(TaskId id, Task& task) {
   touched_.push_back(id);
   TaskQueue& queue = queues_.at(task.queue);
   std::visit(core::Overloaded{
-                 [&](const Available&) { queue.available.insert(id); },
+                 [&](const Available&) {
+                   if (queue.available.empty() && next_poll(task.queue, 0)) {
+                     refilled_.insert(task.queue);
+                   }
+                   queue.available.insert(id);
+                   task.available_at = now_.mono;
+                   ++(task.hops > 0 ? moved_ : backlog_[task.available_at]);
+                 },
                  [&](const Delayed& delayed) {
                    ++queue.delayed;
-                   deadlines_.insert({delayed.period.until, id});
+                   delays_.insert({delayed.period.until, id});
                  },
                  [&](const Held& held) {
                    ++queue.held;
@@ -188,10 +195,17 @@ void Queue::enter(TaskId id, const Task& task) {
 void Queue::leave(TaskId id, const Task& task) {
   TaskQueue& queue = queues_.at(task.queue);
   std::visit(core::Overloaded{
-                 [&](const Available&) { queue.available.erase(id); },
+                 [&](const Available&) {
+                   queue.available.erase(id);
+                   if (task.hops > 0) {
+                     --moved_;
+                   } else if (--backlog_.at(task.available_at) == 0) {
+                     backlog_.erase(task.available_at);
+                   }
+                 },
                  [&](const Delayed& delayed) {
                    --queue.delayed;
-                   deadlines_.erase({delayed.period.until, id});
+                   delays_.erase({delayed.period.until, id});
                  },
                  [&](const Held& held) {
                    --queue.held;

@@ -49,19 +49,11 @@ TaskInfo Queue::info(TaskId id, const Completed& completed) const {
 /// both by when that is over; then the oldest of the others.
 std::vector<TaskInfo> Queue::first_tasks(std::size_t most) const {
   std::vector<TaskInfo> infos;
-  std::vector<TaskId> delayed;
-  for (const auto& [at, id] : deadlines_) {
-    if (infos.size() == most) return infos;
-    const Task& task = tasks_.at(id);
-    if (std::holds_alternative<Held>(task.place)) {
-      infos.push_back(info(id, task));
-    } else if (delayed.size() < most) {
-      delayed.push_back(id);
+  for (const auto* timed : {&deadlines_, &delays_}) {
+    for (const auto& [at, id] : *timed) {
+      if (infos.size() == most) return infos;
+      infos.push_back(info(id, tasks_.at(id)));
     }
-  }
-  for (const TaskId id : delayed) {
-    if (infos.size() == most) return infos;
-    infos.push_back(info(id, tasks_.at(id)));
   }
   for (const auto& [id, task] : tasks_) {
     if (infos.size() == most) return infos;
@@ -70,6 +62,12 @@ std::vector<TaskInfo> Queue::first_tasks(std::size_t most) const {
     if (at_rest) infos.push_back(info(id, task));
   }
   return infos;
+}
+
+Queue::Totals Queue::totals() const {
+  Totals totals{stored_bytes_, keys_.size(), leases_, waiting_.size(), moved_, {}};
+  if (!backlog_.empty()) totals.backlog_since = backlog_.begin()->first;
+  return totals;
 }
 
 Counts Queue::counts(const TaskQueue& queue, std::uint64_t waiting) const {
@@ -91,15 +89,15 @@ Counts Queue::counts(const TaskQueue& queue, std::uint64_t waiting) const {
 std::optional<QueueInfo> Queue::queue_info(const std::string& queue) const {
   const auto found = queues_.find(queue);
   if (found == queues_.end()) return {};
-  const auto waits_here = [&](const Waiting& wait) { return wait.command.queue == queue; };
-  const auto waiting = std::ranges::count_if(waiting_, waits_here);
+  const auto waits_here = [&](const auto& poll) { return poll.first == queue; };
+  const auto waiting = std::ranges::count_if(polls_by_queue_, waits_here);
   return QueueInfo{queue, found->second.settings,
                    counts(found->second, static_cast<std::uint64_t>(waiting))};
 }
 
 std::vector<QueueInfo> Queue::queue_infos() const {
   std::map<std::string, std::uint64_t> waiting;
-  for (const Waiting& wait : waiting_) ++waiting[wait.command.queue];
+  for (const auto& [number, wait] : waiting_) ++waiting[wait.command.queue];
   std::vector<QueueInfo> infos;
   for (const auto& [name, queue] : queues_) {
     infos.push_back({name, queue.settings, counts(queue, waiting[name])});

@@ -20,19 +20,20 @@ groups:
       # ANCHOR: budget
       - alert: ErrorBudgetBurn
         expr: |
-          sum by (job) (rate(lab_http_requests_total{route="/kv/{key}", code=~"5.."}[1h]))
+          sum by (job) (rate(lab_http_requests_total{route="/kv/{key}", code=~"5..|499"}[1h]))
             / sum by (job) (rate(lab_http_requests_total{route="/kv/{key}"}[1h])) > 0.0144
           and
-          sum by (job) (rate(lab_http_requests_total{route="/kv/{key}", code=~"5.."}[5m]))
+          sum by (job) (rate(lab_http_requests_total{route="/kv/{key}", code=~"5..|499"}[5m]))
             / sum by (job) (rate(lab_http_requests_total{route="/kv/{key}"}[5m])) > 0.0144
         for: 2m
         # ANCHOR_END: budget
         annotations:
           action: Graph the errors by instance, and ask the failing nodes' /ready for the cause.
       # In the next two rules, `for` is longer than the rate's window, so a single slow write or error fires nothing.
-      - alert: HighErrorRate
+      - alert: HighErrorRate # 499: the client gave up, which is normal only for a worker that stops during a long poll
         expr: |
-          sum by (job) (rate(lab_http_requests_total{route=~"/(kv|queues|rooms)/.*", code=~"5.."}[15s]))
+          sum by (job) (rate(lab_http_requests_total{route=~"/(kv|queues|rooms)/.*", code=~"5..|499"}[15s])
+              unless lab_http_requests_total{route="/queues/{queue}/leases", code="499"})
             / sum by (job) (rate(lab_http_requests_total{route=~"/(kv|queues|rooms)/.*"}[15s])) > 0.05
         for: 20s
         annotations:
@@ -47,3 +48,13 @@ groups:
         for: 10s
         annotations:
           action: Find the queue in /queues and check that its workers run. Add workers, or slow the producers down.
+      - alert: StorageNearlyFull
+        expr: lab_limit_used{limit=~".*_bytes"} / lab_limit_capacity > 0.8
+        for: 10s
+        annotations:
+          action: Delete data or finish tasks before writes are rejected. See "Limits" in docs/operations.md.
+      - alert: LimitNearlyReached # Raft's sessions are never closed, so they normally stay at their limit
+        expr: lab_limit_used{limit!~".*_bytes|sessions"} / lab_limit_capacity > 0.9
+        for: 15s
+        annotations:
+          action: Look up the label `limit` under "Limits" in the system's README.

@@ -2,11 +2,14 @@
 
 #include <string>
 
+#include "net/limits.hpp"
+
 namespace api {
 
 net::HttpResponse not_done(unsigned status, std::string_view reason, std::string_view detail) {
   net::HttpResponse response =
       net::problem(status, detail, {{"reason", reason}, {"outcome", "not_done"}});
+  if (status == 413 || status == 429) net::log_limit(reason, detail);
   if (status == 429 || status == 503) response.headers.push_back({"Retry-After", "1"});
   return response;
 }

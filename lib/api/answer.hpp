@@ -15,7 +15,7 @@ inline constexpr std::string_view unknown = "unknown";
 }  // namespace reason
 
 /// Nothing was done, nor will be. When the same request may pass a little later (429 and 503), the
-/// answer says when to come again.
+/// answer says when to come again. A limit (413 and 429) is also logged.
 net::HttpResponse not_done(unsigned status, std::string_view reason, std::string_view detail);
 
 /// The change may have been made, may still be made, or not.

@@ -22,7 +22,7 @@ template <class C, class Answer, class Show>
 std::expected<std::string, std::string> answer_to(const std::string& line, std::optional<C>& core,
                                                   const Show& show) {
   const auto told =
-      wire::from_json<CoreInput<typename C::Protocol>>(line, {.max_bytes = max_line_bytes});
+      wire::from_json<CoreInput<typename C::Protocol>>(line, {.max_bytes = line.size()});
   if (!told) return std::unexpected(told.error().what);
   if (told->config && told->seed) core.emplace(*told->config, *told->seed);
   if (!core) return std::unexpected("the first line has no config and no seed");

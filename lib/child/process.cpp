@@ -103,6 +103,7 @@ std::chrono::seconds stall_limit(const Options& options) { return 10 * options.a
 
 struct Process::Waiting {
   Stopwatch stopwatch;
+  std::chrono::seconds answer_limit;
 };
 
 std::expected<std::unique_ptr<Process>, std::string> Process::start(const Options& options) {
@@ -168,11 +169,12 @@ Process::~Process() {
 
 /// It is read from also while it is written to: it may answer before it has read all.
 std::expected<std::string, std::string> Process::ask(std::string_view line) {
-  if (line.size() >= max_line_bytes) return std::unexpected("cannot be sent a line this long");
-  Waiting waiting{Stopwatch(guard_, command_)};
+  const std::chrono::seconds time_to_read(static_cast<int>(line.size() >> 20));
+  Waiting waiting{Stopwatch(guard_, command_), options_.answer_limit + time_to_read};
   const NoPipeSignal no_signal;
-  std::string sent(line);
-  sent.push_back('\n');
+  std::string sent;
+  sent.reserve(line.size() + 1);
+  sent.append(line).push_back('\n');
   std::string_view rest = sent;
   std::size_t end = std::string::npos;
   while (!rest.empty() || end == std::string::npos) {
@@ -211,8 +213,8 @@ Done Process::wait(Waiting& waiting, bool has_more) {
 std::string Process::overdue(Waiting& waiting) const {
   Stopwatch& stopwatch = waiting.stopwatch;
   stopwatch.update();
-  if (stopwatch.elapsed() >= options_.answer_limit) {
-    return "did not respond within " + std::to_string(options_.answer_limit.count()) + " s";
+  if (stopwatch.elapsed() >= waiting.answer_limit) {
+    return "did not respond within " + std::to_string(waiting.answer_limit.count()) + " s";
   }
   if (stopwatch.stalled() >= stall_limit(options_)) {
     return "could not run for " + std::to_string(stall_limit(options_).count()) +

@@ -25,7 +25,7 @@ struct Options {
   std::string label = {};                 // stands for the command in messages
 };
 
-/// Of a line, either way.
+/// Of an answer. A line to the process may be longer, and gets an extra second for each MiB.
 inline constexpr std::size_t max_line_bytes = std::size_t{64} << 20;
 
 class Process {

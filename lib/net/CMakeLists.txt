@@ -12,6 +12,7 @@ lab_library(
           host.cpp
           http.cpp
           http_session.cpp
+          limits.cpp
           link_faults.cpp
           loop.cpp
           metrics.cpp

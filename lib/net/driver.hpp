@@ -17,6 +17,7 @@
 #include "disk/error.hpp"
 #include "disk/raw.hpp"
 #include "net/http.hpp"
+#include "net/limits.hpp"
 
 namespace net {
 
@@ -111,9 +112,10 @@ class Driver {
   virtual std::optional<NotReady> not_ready() const = 0;
   /// Whether the system evaluates `header` on this write: see check_write_headers().
   virtual bool honors(const HttpRequest& http, std::string_view header) const = 0;
-  /// The Api's RouteTable::names(), and its own metrics. Both may be empty.
+  /// The Api's RouteTable::names(), its own metrics and its limits. All may be empty.
   virtual std::vector<std::string> routes() const = 0;
   virtual std::string metrics() const = 0;
+  virtual std::vector<Limit> limits() const = 0;
 
   /// The leader as this node knows it (0: unknown). None if the Api does not report a leader.
   virtual std::optional<core::NodeId> leader() const = 0;

@@ -41,6 +41,7 @@ struct HttpResponse {
   std::string content_type;  // empty only without a body
   core::Bytes body;
   std::vector<HttpHeader> headers;  // beside Content-Type, Content-Length and Connection
+  bool closes_connection = false;   // unless the client has already sent another request
 
   /// As above.
   std::string_view header(std::string_view name) const;

@@ -221,7 +221,10 @@ bool HttpSession::respond(core::RequestId request, const HttpResponse& response)
   if (place >= slots_.size() || slots_[place].response) return false;
   Slot& slot = slots_[place];
   sink_.on_response(response.status, slot.route, slot.received_at);
-  if (stop_reading_ && place + 1 == slots_.size()) slot.keep_alive = false;
+  if ((stop_reading_ || response.closes_connection) && place + 1 == slots_.size()) {
+    stop_reading_ = true;
+    slot.keep_alive = false;
+  }
   if (place > 0) {
     append_response(slot, response, slot.response.emplace());
     return true;
@@ -357,6 +360,9 @@ void HttpSession::close() {
   closed_ = true;
   boost::system::error_code ignored;
   socket_.close(ignored);
+  for (const Slot& slot : slots_) {
+    if (!slot.response) sink_.on_response(client_closed_request, slot.route, slot.received_at);
+  }
   sink_.on_session_closed(*this);
 }
 

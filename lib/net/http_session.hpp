@@ -22,6 +22,9 @@ namespace net {
 
 class HttpSession;
 
+/// The status under which a request is counted if its connection closes first, as in nginx.
+inline constexpr unsigned client_closed_request = 499;
+
 /// What a session tells the loop.
 class HttpSink {
  public:
@@ -61,8 +64,6 @@ class HttpSession : public std::enable_shared_from_this<HttpSession> {
   bool respond(core::RequestId request, const HttpResponse& response);
   /// The same response to all that have none yet.
   void respond_to_all(const HttpResponse& response);
-  /// Answers what cannot be read on, after the requests before it, and closes.
-  void refuse(std::uint32_t status, std::string_view detail);
   /// Starts to write what has been answered. One write per call, and none while one is under way.
   void flush();
   /// Closes when something has taken too long.
@@ -109,6 +110,8 @@ class HttpSession : public std::enable_shared_from_this<HttpSession> {
   bool may_read() const;
   void accept_request();
   void on_header();
+  /// Answers what cannot be read on, after the requests before it, and closes.
+  void refuse(std::uint32_t status, std::string_view detail);
   void refuse(boost::beast::error_code error);
   void refuse(const HttpResponse& response);
   void pop_answered();

@@ -327,20 +327,27 @@ TEST(HttpSession, TurnsConnectionsBeyondTheLimitAway) {
   first.send(get("/echo/in"));
   first.read_to("in");
   RawSocket second(node.port());
-  EXPECT_TRUE(second.read_to_end().starts_with("HTTP/1.1 503"));
+  second.send(get("/echo/out"));
+  const std::string response = second.read_to_end();
+  EXPECT_TRUE(response.starts_with("HTTP/1.1 503"));
+  EXPECT_TRUE(response.contains(R"("reason":"too_many_connections","outcome":"not_done")"));
   first.send(get("/echo/still"));
   EXPECT_NE(first.read_to("still").find("200 OK"), std::string::npos);
 }
 
-TEST(HttpSession, ClosesTooManyOfThoseTurnedAwayWithoutAWord) {
+TEST(HttpSession, AnswersProbesHoweverManyConnectionsAreSilent) {
   NodeOptions options;
   options.http_limits.max_connections = 1;
-  options.http_limits.linger_timeout_ms = 3'600'000;
+  options.http_limits.idle_timeout_ms = 3'600'000;
   TestNode node(options);
   std::vector<std::unique_ptr<RawSocket>> all;
   for (int i = 0; i < 1 + 64; ++i) all.push_back(std::make_unique<RawSocket>(node.port()));
-  EXPECT_TRUE(all.back()->read_to("\r\n").starts_with("HTTP/1.1 503"));
-  EXPECT_EQ(RawSocket(node.port()).read_to_end(), "");
+  for (const char* path : {"/health", "/ready", "/metrics"}) {
+    RawSocket probe(node.port());
+    probe.send(get(path));
+    EXPECT_TRUE(probe.read_to_end().starts_with("HTTP/1.1 200")) << path;
+  }
+  EXPECT_EQ(all[1]->read_to_end(), "");  // it made room for the first probe
 }
 
 /// While it lives the process can open one more file and no other.

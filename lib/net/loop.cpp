@@ -11,6 +11,7 @@
 #include "net/busy_wait.hpp"
 #include "net/clocks.hpp"
 #include "net/disk_thread.hpp"
+#include "net/excess_connections.hpp"
 #include "net/guard.hpp"
 #include "net/http_session.hpp"
 #include "net/json_object.hpp"
@@ -88,7 +89,7 @@ class Loop::Impl final : public HttpSink {
   void on_request(HttpSession& session, core::RequestId request, HttpRequest http) override;
   void on_response(unsigned status, std::size_t route, SteadyTime received_at) override {
     if (route == probe_route) return;
-    metrics_.count_response(status);
+    if (status != client_closed_request) metrics_.count_response(status);
     request_metrics_.count(route, status, now() - received_at);
   }
   void on_write() override { ++metrics_.socket_writes; }
@@ -112,6 +113,7 @@ class Loop::Impl final : public HttpSink {
   }
 
   void on_accepted(tcp::socket socket);
+  void close_session(core::SessionId id);
   std::string on_order(std::string_view order);
   std::optional<HttpResponse> own_answer(const HttpRequest& http);
   std::string metrics_text();
@@ -149,6 +151,7 @@ class Loop::Impl final : public HttpSink {
   const NodeOptions options_;
   Driver& driver_;
   RequestGuard guard_;
+  ExcessConnections excess_{options_.http_limits};
   Metrics metrics_;
   RequestMetrics request_metrics_;
   boost::asio::io_context io_{1};
@@ -260,10 +263,7 @@ void Loop::Impl::carry_out() {
   for (const Outbox::PeerMessage& message : outbox_.messages) peers_.send(message);
   for (const core::SessionId id : outbox_.closes) {
     web_sockets_.close(id);
-    if (const auto found = sessions_.find(id); found != sessions_.end()) {
-      const auto session = found->second;
-      session->close();
-    }
+    close_session(id);
   }
   if (outbox_.peers) peers_.set_peers(*outbox_.peers);
   if (outbox_.has_new_badge) peers_.greet_again();
@@ -332,16 +332,18 @@ void Loop::Impl::flush() {
 
 void Loop::Impl::on_accepted(tcp::socket socket) {
   const HttpLimits& limits = options_.http_limits;
-  if (connections() >= limits.max_connections + limits.max_turned_away) return;
   const core::SessionId id{++last_session_};
   const auto session = std::make_shared<HttpSession>(std::move(socket), id, limits, *this);
   sessions_.emplace(id, session);
   ++metrics_.connections;
-  if (connections() > limits.max_connections) {
-    session->refuse(503, "Too many connections: this node takes " +
-                             std::to_string(limits.max_connections) + ". Try again later.");
-  } else {
-    session->start();
+  session->start();
+  if (const auto oldest = excess_.on_accepted(id, connections())) close_session(*oldest);
+}
+
+void Loop::Impl::close_session(core::SessionId id) {
+  if (const auto found = sessions_.find(id); found != sessions_.end()) {
+    const auto session = found->second;
+    session->close();
   }
 }
 
@@ -387,6 +389,9 @@ std::string Loop::Impl::metrics_text() {
                     readiness_log_.metrics(not_ready()) + peers_.metrics() +
                     process_metrics(options_.system) + driver_.metrics();
   if (disk_) out += disk_->metrics();
+  std::vector<Limit> limits = driver_.limits();
+  limits.push_back(excess_.usage(connections()));
+  out += limit_metrics(limits);
   if (!driver_.leader()) return out;
   append_metric(out, "lab_has_leader", "gauge", "1 if this node knows a leader.",
                 leader_ == core::NodeId{} ? 0 : 1);
@@ -404,7 +409,9 @@ void Loop::Impl::on_request(HttpSession& session, core::RequestId request, HttpR
   if (const auto origin = guard_.named_origin(http); !origin.empty()) {
     session.let_read(request, origin);
   }
-  if (const auto answer = own_answer(http)) {
+  const bool is_admitted = excess_.admit(session.id(), connections());
+  if (auto answer = is_admitted || is_probe ? own_answer(http) : excess_.reject()) {
+    answer->closes_connection = !is_admitted;
     session.set_route(is_probe ? probe_route : request_metrics_.route_of(http));
     session.respond(request, *answer);
     return;
@@ -444,6 +451,7 @@ bool Loop::Impl::become_web_socket(HttpSession& session, core::RequestId request
 void Loop::Impl::on_session_closed(HttpSession& session) {
   open_requests_ -= session.unanswered();
   driver_.on_closed(session.id());
+  excess_.on_closed(session.id());
   sessions_.erase(session.id());
 }
 

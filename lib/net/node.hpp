@@ -41,6 +41,7 @@
 //     // RouteTable::names(), which label the request metrics; and the system's own metrics.
 //     std::vector<std::string> routes() const;
 //     std::string metrics(const Core& core) const;
+//     std::vector<Limit> limits(const Core& core) const;
 //     // The node to which writes go (0: unknown). While that node stops, the host rejects them.
 //     core::NodeId leader(const Core& core) const;
 //     // For a leader that stops: one of these peers, and the command that makes it the leader.
@@ -249,6 +250,11 @@ class CoreDriver final : public Driver {
 
   std::string metrics() const override {
     if constexpr (requires { api_.metrics(core_); }) return api_.metrics(core_);
+    return {};
+  }
+
+  std::vector<Limit> limits() const override {
+    if constexpr (requires { api_.limits(core_); }) return api_.limits(core_);
     return {};
   }
 

@@ -13,8 +13,8 @@
 namespace net {
 
 struct HttpLimits {
-  std::uint32_t max_connections = 1'000;      // beyond: 503, closed
-  std::uint32_t max_turned_away = 64;         // with a 503 at a time; beyond: closed without a word
+  std::uint32_t max_connections = 1'000;      // beyond: 503 except for probes, closed
+  std::uint32_t max_turned_away = 64;         // of those at a time; beyond: the oldest is closed
   std::uint32_t max_header_bytes = 16 << 10;  // beyond: 431, closed
   std::uint32_t max_body_bytes = 1 << 20;     // beyond: 413, closed
   /// Requests of one connection that wait for their answer. At the limit nothing more is read from

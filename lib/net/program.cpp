@@ -73,6 +73,8 @@ void add_node_flags(flags::Flags& flags, NodeOptions& options) {
             "Also accept this name in the Host header; default: the names in LAB_ALLOW_HOSTS");
   flags.add("--allow-origin", options.allowed_origins,
             "Allow cross-origin requests (CORS) from this origin", origin_rule);
+  flags.add("--max-connections", options.http_limits.max_connections, {1, 100'000},
+            "Maximum number of client connections; further ones get 503");
   flags.add("--data-dir", options.data_dir,
             "Folder for durable data; without it, all data is lost on exit");
   flags.turn("--lose-unsynced", options.lose_unsynced, true,

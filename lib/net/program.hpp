@@ -22,7 +22,7 @@
 
 namespace net {
 
-/// --listen, --port, --allow-host, --allow-origin, --data-dir, --lose-unsynced,
+/// --listen, --port, --allow-host, --allow-origin, --max-connections, --data-dir, --lose-unsynced,
 /// --sync-us, --record, --seed, --drain-ms; with options.peers --id, --cluster, --peer-port,
 /// --peer-listen, --lab. What `options` holds is the default.
 void add_node_flags(flags::Flags& flags, NodeOptions& options);

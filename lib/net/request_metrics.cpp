@@ -33,7 +33,7 @@ std::string RequestMetrics::text() const {
   const std::string total = "lab_http_requests_total";
   const std::string duration = "lab_http_request_duration_seconds";
   std::string out;
-  append_metric_head(out, total, "counter", "Answered requests, without probes.");
+  append_metric_head(out, total, "counter", "Requests, without probes. 499: the client left.");
   for (const Series& series : series_) {
     for (const auto& [status, responses] : series.responses) {
       append_sample(out, total, series.labels + ",code", std::to_string(status), responses);

@@ -7,6 +7,7 @@
 #include "flags/flags.hpp"
 #include "net/program.hpp"
 #include "system/cores.hpp"
+#include "system/start_limit.hpp"
 
 namespace sys {
 
@@ -18,6 +19,8 @@ int node_main(flags::Flags& flags, int argc, char** argv, const std::function<in
               const std::function<int()>& run_any) {
   std::string core;
   flags.add("--core", core, "Run this command as the core, exchanging lines of JSON with it");
+  flags.add("--max-start-bytes", max_start_bytes, {1 << 16, std::uint64_t{1} << 40},
+            "With --core: reject new data once a restart would send the core this much JSON");
   if (const auto ended = flags.parse(argc, argv)) return *ended;
 
   net::start_log();

@@ -33,10 +33,32 @@ tests:
           - {labels: '{alertname="HighErrorRate", job="bad"}', value: 1}
           - {labels: '{alertname="SlowDisk", job="bad"}', value: 1}
           - {labels: '{alertname="QueueBacklog", job="bad"}', value: 1}
+  - interval: 5s
+    input_series:
+      - {series: 'lab_limit_used{job="bad", limit="stored_bytes"}', values: 70+1x24}
+      - {series: 'lab_limit_capacity{job="bad", limit="stored_bytes"}', values: 100x24}
+      - {series: 'lab_limit_used{job="bad", limit="connections"}', values: 95x24}
+      - {series: 'lab_limit_capacity{job="bad", limit="connections"}', values: 100x24}
+      - {series: 'lab_limit_used{job="good", limit="stored_bytes"}', values: 75x24}
+      - {series: 'lab_limit_capacity{job="good", limit="stored_bytes"}', values: 100x24}
+      - {series: 'lab_limit_used{job="good", limit="connections"}', values: 85 100 100 85x21}
+      - {series: 'lab_limit_capacity{job="good", limit="connections"}', values: 100x24}
+      - {series: 'lab_limit_used{job="good", limit="sessions"}', values: 100x24}
+      - {series: 'lab_limit_capacity{job="good", limit="sessions"}', values: 100x24}
+      - {series: 'lab_http_requests_total{job="bad", route="/queues/{queue}/tasks", code="499"}', values: 0+10x24}
+      - {series: 'lab_http_requests_total{job="good", route="/queues/{queue}/leases", code="499"}', values: 0+10x24}
+    promql_expr_test:
+      - expr: max by (alertname, job, limit) (max_over_time(ALERTS{alertstate="firing"}[2m]))
+        eval_time: 2m
+        exp_samples:
+          - {labels: '{alertname="StorageNearlyFull", job="bad", limit="stored_bytes"}', value: 1}
+          - {labels: '{alertname="LimitNearlyReached", job="bad", limit="connections"}', value: 1}
+          - {labels: '{alertname="HighErrorRate", job="bad"}', value: 1}
   - interval: 1m
     input_series:
       - {series: 'lab_http_requests_total{job="bad", route="/kv/{key}", code="204"}', values: 0+100x60}
-      - {series: 'lab_http_requests_total{job="bad", route="/kv/{key}", code="503"}', values: 0+2x60}
+      - {series: 'lab_http_requests_total{job="bad", route="/kv/{key}", code="503"}', values: 0+1x60}
+      - {series: 'lab_http_requests_total{job="bad", route="/kv/{key}", code="499"}', values: 0+1x60}
       - {series: 'lab_http_requests_total{job="brief", route="/kv/{key}", code="204"}', values: 0+100x60}
       - {series: 'lab_http_requests_total{job="brief", route="/kv/{key}", code="503"}', values: 0x55 10+10x4}
       - {series: 'lab_http_requests_total{job="over", route="/kv/{key}", code="204"}', values: 0+100x60}

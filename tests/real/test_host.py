@@ -19,7 +19,7 @@ class Host(RealTest):
     def test_idle_connections_take_no_file_from_the_disk(self):
         hard = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
         resource.setrlimit(resource.RLIMIT_NOFILE, (hard, hard))
-        broker = self.broker("--data-dir", self.folder / "data", preexec_fn=few_files)
+        broker = self.broker("--data-dir", self.folder / "data", "--max-connections", 1000, preexec_fn=few_files)
         idle = [socket.create_connection(("127.0.0.1", broker.port)) for _ in range(990)]
         for connection in idle:
             self.addCleanup(connection.close)
@@ -29,10 +29,10 @@ class Host(RealTest):
         more = [socket.create_connection(("127.0.0.1", broker.port)) for _ in range(40)]
         for connection in more:
             self.addCleanup(connection.close)
-        self.assertIn(b"503", more[-1].recv(100))
+        self.assertEqual(broker.ask("GET", "/queues")[0], 503)
         for connection in idle + more:
             connection.close()
-        wait_for(lambda: broker.ask("GET", "/health")[0] == 200, "an answer when they have gone")
+        wait_for(lambda: broker.ask("GET", "/queues")[0] == 200, "an answer when they have gone")
 
     def test_programs_find_each_other_by_ipv6(self):
         broker = Broker("--listen", "::1")

@@ -52,7 +52,7 @@ class Operations(RealTest):
         status, headers, answer = broker.ask("POST", TASKS, {"payload": 0, "idempotency_key": "new"})
         self.assertEqual((status, json.loads(answer)["reason"]), (429, "too_many_keys"))
         self.assertIn(int(headers["Retry-After"]), range(80_000, 86_401))
-        broker.wait_for_line("warning: rejecting new idempotency keys.*--max-keys")
+        broker.wait_for_line("warning: .*too_many_keys.*--max-keys")
         self.assertEqual(broker.ask_json("POST", TASKS, {"payload": 0, "idempotency_key": "0"}), {"ids": ["1"]})
         self.assertEqual(broker.enqueue(), 201)
 

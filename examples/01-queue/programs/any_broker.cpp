@@ -4,13 +4,26 @@
 #include "messages_wire.hpp"
 #include "net/program.hpp"
 #include "system.hpp"
+#include "system/start_limit.hpp"
 #include "watch.hpp"
 
 namespace queue {
 
+namespace {
+
+bool reject_enqueue(const core::Input<Protocol>& input, core::Ready<Protocol>& ready) {
+  const auto* request = std::get_if<core::Request<Protocol>>(&input);
+  if (request == nullptr || !std::holds_alternative<Enqueue>(request->command)) return false;
+  ready.replies.push_back({request->session, request->request, Refused{Refusal::no_room}});
+  return true;
+}
+
+}  // namespace
+
 void add_broker_flags(flags::Flags& flags, net::NodeOptions& options, Config& config) {
   options.system = "queue";
   options.http = {"127.0.0.1", 4100};
+  options.http_limits.max_connections = connections_per_long_poll * config.max_waiting;
   net::add_node_flags(flags, options);
   flags.add("--max-queue-length", config.max_queue_length, {1, 10'000'000},
             "Maximum unfinished tasks per queue; further enqueues get 429");
@@ -21,7 +34,7 @@ void add_broker_flags(flags::Flags& flags, net::NodeOptions& options, Config& co
 }
 
 int run_any_broker(const Config& config, const net::NodeOptions& options) {
-  return net::run_node<Watched<AnyQueue>>(config, options, Api());
+  return sys::run_with_start_limit<Watched<AnyQueue>, reject_enqueue>(config, options, Api());
 }
 
 int run_any_broker(const std::string& about, int argc, char** argv) {

@@ -14,10 +14,16 @@ int main(int argc, char** argv) {
   queue::Config config;
   queue::add_broker_flags(flags, options, config);
 
+  const auto run = [&](const auto& serve) {
+    if (const auto fits = net::fit_into_open_files(options); !fits) return net::exit_code(fits);
+    config.max_waiting = options.http_limits.max_connections / queue::connections_per_long_poll;
+    return serve();
+  };
   const auto run_shipped = [&] {
     queue::ToldQueue::tell([](const std::string& line) { net::log_info(line); });
     return net::run_node<queue::Watched<queue::ToldQueue>>(config, options, queue::Api());
   };
   const auto run_any = [&] { return queue::run_any_broker(config, options); };
-  return sys::node_main<queue::Definition>(flags, argc, argv, run_shipped, run_any);
+  return sys::node_main<queue::Definition>(
+      flags, argc, argv, [&] { return run(run_shipped); }, [&] { return run(run_any); });
 }

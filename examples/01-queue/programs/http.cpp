@@ -86,13 +86,17 @@ std::string words_of(Refusal reason) {
     case Refusal::payload_too_large:
       return "a payload is larger than " + std::to_string(limits.max_payload_bytes) + " bytes";
     case Refusal::queue_full:
-      return "the queue is full; try again later";
+      return "the queue is full (max_length), or all queues together hold " +
+             std::to_string(limits.max_stored_bytes >> 20) +
+             " MiB; nothing was changed; retry when tasks are completed or dead letters dropped";
     case Refusal::too_many_queues:
-      return "the broker has reached its limit of queues";
+      return "the broker has reached its limit of queues, " + std::to_string(limits.max_queues) +
+             "; use an existing queue";
     case Refusal::too_many_leases:
       return "this worker or the broker has reached its limit of leases; ack some first";
     case Refusal::too_many_waiting:
-      return "too many workers are waiting for tasks; try again later";
+      return "too many workers are waiting for tasks: the limit is a third of --max-connections; "
+             "try again later";
     case Refusal::too_many_keys:
       return "the limit of idempotency keys is reached; nothing was changed; retry when old keys "
              "have expired, or start the broker with a higher --max-keys or a shorter "
@@ -109,6 +113,9 @@ net::HttpResponse refused(Refusal reason, std::string_view detail,
                           std::uint64_t wait_ms = retry_after_ms) {
   const unsigned status = status_of(reason);
   net::HttpResponse response = net::problem(status, detail, {{"reason", wire::name_of(reason)}});
+  if (status == 413 || status == 429) net::log_limit(wire::name_of(reason), detail);
+  // Otherwise the workers beyond that limit would keep the connections that producers need.
+  response.closes_connection = reason == Refusal::too_many_waiting;
   if (status == 429)
     response.headers.push_back({"Retry-After", std::to_string((wait_ms + 999) / 1'000)});
   return response;

@@ -31,7 +31,6 @@
 // An error is application/problem+json with one member more, "reason": the Refusal's name.
 #pragma once
 
-#include <concepts>
 #include <cstddef>
 #include <expected>
 #include <string>
@@ -40,6 +39,7 @@
 
 #include "client.hpp"
 #include "net/http.hpp"
+#include "net/limits.hpp"
 #include "net/routes.hpp"
 #include "watch.hpp"
 
@@ -68,10 +68,8 @@ class Api {
   }
 
   /// Sums over all queues: clients choose the names of queues, so those are not labels.
-  template <std::derived_from<Queue> Core>
-  std::string metrics(const Watched<Core>& core) const {
-    return metrics_of(core.queue_infos(), core.watch());
-  }
+  std::string metrics(const Queue& core) const;
+  std::vector<net::Limit> limits(const Queue& core) const;
 
   /// An enqueue may carry its idempotency key in a header.
   bool honors(const net::HttpRequest& request, std::string_view header) const;
@@ -87,8 +85,6 @@ class Api {
 
   static std::string state_of(const std::vector<QueueInfo>& queues,
                               const std::vector<TaskInfo>& tasks, const Watch& watch);
-
-  static std::string metrics_of(const std::vector<QueueInfo>& queues, const Watch& watch);
 
   net::Routes<Reader> routes_;
 };

@@ -1,5 +1,4 @@
-// GET /state, which the live page draws, and the queue's part of GET /metrics.
-#include <algorithm>
+// GET /state, which the live page draws.
 #include <ranges>
 #include <string>
 #include <string_view>
@@ -9,7 +8,6 @@
 #include "http_bodies.hpp"
 #include "net/clocks.hpp"
 #include "net/json_object.hpp"
-#include "net/metrics.hpp"
 
 namespace queue {
 
@@ -80,37 +78,6 @@ std::string Api::state_of(const std::vector<QueueInfo>& queues, const std::vecto
       .json("incidents", net::array_text(watch.incidents(), json_of_one))
       .json("now_ms", ms_text(net::read_clocks().wall))
       .take();
-}
-
-std::string Api::metrics_of(const std::vector<QueueInfo>& queues, const Watch& watch) {
-  Counts sum;
-  for (const QueueInfo& queue : queues) {
-    sum.pending += queue.counts.pending;
-    sum.delayed += queue.counts.delayed;
-    sum.processing += queue.counts.processing;
-    sum.failed += queue.counts.failed;
-    sum.completed += queue.counts.completed;
-    sum.waiting += queue.counts.waiting;
-    sum.oldest_ms = std::max(sum.oldest_ms, queue.counts.oldest_ms);
-  }
-  const std::uint64_t available = sum.pending - sum.delayed;
-  // The core's clock stands still between steps, and a queue without workers may have no steps.
-  net::Seconds age = std::chrono::milliseconds(sum.oldest_ms);
-  if (available > 0) age += net::read_clocks().wall - watch.last_step_at();
-
-  std::string out;
-  net::append_metric_head(out, "lab_queue_tasks", "gauge", "Tasks in all queues, by state.");
-  net::append_sample(out, "lab_queue_tasks", "state", "available", available);
-  net::append_sample(out, "lab_queue_tasks", "state", "delayed", sum.delayed);
-  net::append_sample(out, "lab_queue_tasks", "state", "processing", sum.processing);
-  net::append_sample(out, "lab_queue_tasks", "state", "dead", sum.failed);
-  net::append_metric(out, "lab_queue_oldest_task_age_seconds", "gauge",
-                     "Age of the oldest available task.", age);
-  net::append_metric(out, "lab_queue_completed_total", "counter", "Completed tasks.",
-                     sum.completed);
-  net::append_metric(out, "lab_queue_waiting_workers", "gauge",
-                     "Lease requests that wait for a task.", sum.waiting);
-  return out;
 }
 
 }  // namespace queue

@@ -665,7 +665,8 @@ components:
           description: Absent if the request was rejected before it reached the queue.
           enum: [bad_name, bad_request, payload_too_large, no_such_queue, no_such_task,
                  stale_lease, queue_full, too_many_queues, too_many_leases, too_many_waiting,
-                 too_many_keys, not_failed, no_room, disk_full, disk_stalled, stopping, unknown]
+                 too_many_keys, not_failed, no_room, disk_full, disk_stalled, stopping, unknown,
+                 too_many_connections]
         outcome:
           description: Whether the request may have taken effect. Not every problem has it.
           enum: [not_done, unknown]

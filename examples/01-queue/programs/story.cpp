@@ -1,6 +1,5 @@
 #include "story.hpp"
 
-#include <chrono>
 #include <variant>
 
 #include "core/overloaded.hpp"
@@ -47,11 +46,7 @@ void ToldQueue::step(const core::Now& now, const Input& input, Ready& ready) noe
   }
   see(input);
   const std::size_t before = ready.writes.size();
-  const std::size_t replies_before = ready.replies.size();
   Queue::step(now, input, ready);
-  for (std::size_t i = replies_before; i < ready.replies.size(); ++i) {
-    report_full_keys(ready.replies[i]);
-  }
   for (std::size_t i = before; i < ready.writes.size(); ++i) {
     see(ready.writes[i]);
     if (ready.writes[i].lane != core::Lane::control) continue;
@@ -61,17 +56,6 @@ void ToldQueue::step(const core::Now& now, const Input& input, Ready& ready) noe
     }
   }
   turn_pages();
-}
-
-/// At most once a minute, because producers keep retrying.
-void ToldQueue::report_full_keys(const Reply& reply) {
-  const Refused* refused = std::get_if<Refused>(&reply.result);
-  if (refused == nullptr || refused->reason != Refusal::too_many_keys) return;
-  if (keys_reported_at_ && now().mono < *keys_reported_at_ + std::chrono::minutes(1)) return;
-  keys_reported_at_ = now().mono;
-  add("warning: rejecting new idempotency keys until old ones expire, in " +
-      seconds(refused->retry_after_ms.value_or(0)) +
-      "; raise --max-keys or shorten --key-window-ms");
 }
 
 void ToldQueue::remember(const Record& record) {

@@ -23,13 +23,11 @@ class ToldQueue : public Queue, net::Story {
 
  private:
   void remember(const Record& record);
-  void report_full_keys(const Reply& reply);
   std::string in_vain(TaskId task, ReturnReason reason) const;
   /// Nothing: the record is not about what happens to a task or a queue.
   std::optional<std::string> line_of(const Record& record) const;
 
   std::map<TaskId, std::string> holders_;  // the workers of the tasks that are processing
-  std::optional<core::Instant> keys_reported_at_;
 };
 
 }  // namespace queue

@@ -84,7 +84,6 @@ void Watch::on_closed(core::SessionId session) {
 
 /// A task of which its worker has just said something is not judged before that is answered.
 void Watch::on_time(const core::Now& now) {
-  last_step_at_ = now.wall;
   if (held_.empty() || now.mono < look_at_) return;
   look_at_ = core::Instant::max();
   for (auto held = held_.begin(); held != held_.end();) {

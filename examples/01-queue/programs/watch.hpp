@@ -62,7 +62,6 @@ class Watch {
   void on_closed(core::SessionId session);
   void on_time(const core::Now& now);
 
-  core::UnixTime last_step_at() const { return last_step_at_; }
   const std::map<std::string, KnownWorker>& workers() const { return workers_; }
   const std::multimap<TaskId, HeldTask>& held() const { return held_; }
   const std::deque<HeldTask>& completed() const { return completed_; }  // the newest comes last
@@ -91,7 +90,6 @@ class Watch {
   std::map<Question, Command> questions_;  // of workers, not answered yet
   std::map<std::string, KnownWorker> workers_;
   Held held_;
-  core::UnixTime last_step_at_;
   core::Instant look_at_;  // no lease ends before
   std::deque<HeldTask> completed_;
   std::deque<Incident> incidents_;

@@ -190,22 +190,6 @@ TEST_F(Told, TheBrokersLogSaysNothingOfKeys) {
   EXPECT_EQ(lines_, (Lines{"task 1  enqueued in mail", "task 2  enqueued in mail"}));
 }
 
-TEST_F(Told, TheBrokersLogWarnsOnceAMinuteThatItRejectsKeys) {
-  Config config;
-  config.max_keys = 1;
-  start({}, config);
-  enqueue(NewTask{core::Bytes("1"), 0, 0, "first"});
-  persist();
-  for (int i = 0; i < 3; ++i) {
-    enqueue(NewTask{core::Bytes("1"), 0, 0, "second"});
-    pass(30s);
-  }
-  const std::string warning = "warning: rejecting new idempotency keys until old ones expire, in ";
-  const std::string advice = "; raise --max-keys or shorten --key-window-ms";
-  EXPECT_EQ(lines_, (Lines{"task 1  enqueued in mail", warning + "3600 s" + advice,
-                           warning + "3540 s" + advice}));
-}
-
 TEST_F(Told, TheBrokersLogSaysNothingThatACrashCouldUndo) {
   enqueue(task_);
   EXPECT_TRUE(lines_.empty());

@@ -56,6 +56,8 @@ class Store {
   bool is_founded() const { return founding_ || !disk_; }  // see founding.cpp
   const std::map<std::string, Entry>& copies() const { return copies_; }
   std::uint64_t fingerprint() const { return fingerprint_; }
+  std::uint64_t stored_bytes() const { return stored_bytes_; }
+  std::uint64_t pending_requests() const { return operations_.size(); }
   std::optional<DiskFault> disk_fault(core::NodeId node) const;  // as of its last heartbeat
   Heartbeat heartbeat() const;
 

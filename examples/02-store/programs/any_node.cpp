@@ -8,6 +8,7 @@
 #include "net/json_object.hpp"
 #include "net/program.hpp"
 #include "observed_store.hpp"
+#include "system/start_limit.hpp"
 
 namespace store {
 
@@ -43,10 +44,24 @@ class AnyApi {
   ToldStore unused_{Config{}, 0};
 };
 
+bool reject_put(const Input& input, Ready& ready) {
+  const Refused full{Refusal::no_room};
+  if (const auto* request = std::get_if<core::Request<Protocol>>(&input)) {
+    if (!std::holds_alternative<Put>(request->command)) return false;
+    ready.replies.push_back({request->session, request->request, full});
+    return true;
+  }
+  const auto* received = std::get_if<core::Receive<Protocol>>(&input);
+  const auto* forward = received == nullptr ? nullptr : std::get_if<Forward>(&received->message);
+  if (forward == nullptr || !forward->entry.value) return false;
+  ready.messages.push_back({received->from, core::Lane::control, Forwarded{forward->number, full}});
+  return true;
+}
+
 }  // namespace
 
 int run_any_node(const Config& config, const net::NodeOptions& options) {
-  return net::run_node<ObservedStore>(config, options, AnyApi());
+  return sys::run_with_start_limit<ObservedStore, reject_put>(config, options, AnyApi());
 }
 
 }  // namespace store

@@ -134,8 +134,8 @@ net::HttpResponse refused(Refusal why, const Version& at_least, Epoch epoch) {
                 "reset: omit at-least to read the current value.");
     case Refusal::too_busy:
       return no(429,
-                "Too many requests are pending, or the disk cannot keep up. Nothing was changed. "
-                "Retry shortly, or try another node.");
+                "Too many requests are pending (--max-waiting), or the disk cannot keep up. "
+                "Nothing was changed. Retry shortly, or try another node.");
     case Refusal::no_room:
       return no(507,
                 "A disk that this request needs is full. Nothing was changed. Free some space, or "
@@ -219,6 +219,11 @@ std::string Api::metrics(const Store& core) const {
   net::append_metric(out, "lab_store_keys", "gauge", "Keys, including deleted ones.",
                      core.copies().size());
   return out;
+}
+
+std::vector<net::Limit> Api::limits(const Store& core) const {
+  return {{"stored_bytes", core.stored_bytes(), core.config().max_stored_bytes},
+          {"pending_requests", core.pending_requests(), core.config().max_waiting}};
 }
 
 std::string Api::state(const ToldStore& core) const {

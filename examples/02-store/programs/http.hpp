@@ -25,6 +25,7 @@
 #include <vector>
 
 #include "net/http.hpp"
+#include "net/limits.hpp"
 #include "net/routes.hpp"
 #include "readiness.hpp"
 #include "story.hpp"
@@ -58,6 +59,7 @@ class Api {
   }
 
   std::string metrics(const Store& core) const;
+  std::vector<net::Limit> limits(const Store& core) const;
   core::NodeId leader(const Store& core) const { return core.leader(); }
 
   /// What GET /cluster tells, and a little more.

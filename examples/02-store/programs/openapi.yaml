@@ -333,5 +333,5 @@ components:
           description: Absent if the HTTP layer rejected the request.
           enum: [bad_request, no_such_key, unknown, no_leader, too_few_nodes, too_old, too_busy, no_room,
                  too_large, invalid, no_cluster, bootstrapping, disk_full, disk_stalled, disk_rolled_back,
-                 incompatible_peers, stopping]
+                 incompatible_peers, stopping, too_many_connections]
         outcome: {enum: [not_done, unknown]}

@@ -36,6 +36,20 @@ std::unexpected<std::string> misunderstood(std::string_view detail) {
       net::ObjectText().text("type", "misunderstood").text("detail", detail).take());
 }
 
+void log_if_limited(const Result& result) {
+  static constexpr std::pair<Refusal, std::string_view> limits[] = {
+      {Refusal::too_many_rooms, "the broker has --max-rooms rooms, or a connection is in 20 rooms"},
+      {Refusal::too_busy, "too many requests are waiting for the broker or its disk"},
+      {Refusal::too_fast, "a connection exceeds --max-says-a-second"},
+      {Refusal::too_long, "a message exceeds --max-text-bytes"},
+      {Refusal::room_full, "a room has used all its message numbers; delete it"}};
+  const Refused* refused = std::get_if<Refused>(&result);
+  if (refused == nullptr) return;
+  for (const auto& [reason, detail] : limits) {
+    if (refused->reason == reason) net::log_limit(wire::name_of(reason), detail);
+  }
+}
+
 // ---- Requests -----------------------------------------------------------------------------------
 
 Asking show_page(const Places&, const HttpRequest& request) {
@@ -174,6 +188,7 @@ net::HttpResponse Api::response(const Result& result) const {
   }
   const Refused* refused = std::get_if<Refused>(&result);
   if (refused == nullptr) return api::no_content();
+  log_if_limited(result);
   switch (refused->reason) {
     case Refusal::too_busy:
       return api::not_done(503, "too_busy", "The broker is busy. Retry later.");
@@ -200,6 +215,14 @@ std::string Api::metrics(const Chat& core) const {
   return out;
 }
 
+std::vector<net::Limit> Api::limits(const Chat& core) const {
+  if (const Rooms* broker = core.broker()) {
+    return {{"rooms", broker->rooms().size(), broker->config().max_rooms}};
+  }
+  const Sessions& server = *core.server();
+  return {{"pending_requests", server.pending_requests(), server.config().max_waiting}};
+}
+
 std::optional<std::string_view> Api::subprotocol(const HttpRequest& request) const {
   if (request.path != "/chat") return std::nullopt;
   const std::string offered = request.header_list("sec-websocket-protocol");
@@ -216,7 +239,11 @@ std::expected<Command, std::string> Api::command(std::string_view text) const {
   return std::move(*command);
 }
 
-std::string Api::text(const Result& result) const { return wire::to_json(result); }
+std::string Api::text(const Result& result) const {
+  log_if_limited(result);
+  return wire::to_json(result);
+}
+
 std::string Api::text(const Event& event) const { return wire::to_json(event); }
 
 std::string Api::state(const Chat& core) const {

@@ -20,6 +20,7 @@
 
 #include "chat.hpp"
 #include "net/http.hpp"
+#include "net/limits.hpp"
 #include "net/routes.hpp"
 #include "system.hpp"
 
@@ -53,6 +54,7 @@ class Api {
   /// Why this node cannot serve, for GET /ready: a reason and a sentence.
   std::optional<std::pair<std::string, std::string>> not_ready(const Chat& core) const;
   std::string metrics(const Chat& core) const;
+  std::vector<net::Limit> limits(const Chat& core) const;
 
   /// "GET /rooms/{room}/messages" and so on: every route.
   std::vector<std::string> routes() const { return routes_.names(); }

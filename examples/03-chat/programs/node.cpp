@@ -1,6 +1,7 @@
 // A node of the chat, as a program: the first of the members is the broker, all others are servers.
 #include <algorithm>
 
+#include "commands.hpp"
 #include "http.hpp"
 #include "logged_chat.hpp"
 #include "messages_wire.hpp"
@@ -13,9 +14,7 @@
 
 namespace {
 
-void add_chat_flags(flags::Flags& flags, net::NodeOptions& options, chat::Config& config) {
-  flags.add("--max-connections", options.http_limits.max_connections, {1, 100'000},
-            "Maximum number of client connections; further ones get 503");
+void add_chat_flags(flags::Flags& flags, chat::Config& config) {
   flags.add("--kept-messages", config.kept_messages, {1, 1'000'000},
             "Broker: messages kept per room; older ones are dropped");
   flags.add("--max-rooms", config.max_rooms, {1, 100'000},
@@ -44,6 +43,22 @@ std::string take_members(const std::string& list, bool has_peer_port, net::NodeO
   return {};
 }
 
+bool reject_say(const chat::Input& input, chat::Ready& ready) {
+  using namespace chat;
+  if (const auto* request = std::get_if<core::Request<Protocol>>(&input)) {
+    if (!std::holds_alternative<Say>(request->command)) return false;
+    const Refused full = refuse(request->command, Refusal::no_space);
+    ready.replies.push_back({request->session, request->request, full});
+    return true;
+  }
+  const auto* received = std::get_if<core::Receive<Protocol>>(&input);
+  const auto* forward = received == nullptr ? nullptr : std::get_if<Forward>(&received->message);
+  if (forward == nullptr || !std::holds_alternative<Say>(forward->command)) return false;
+  const Answer full{forward->question, refuse(forward->command, Refusal::no_space)};
+  ready.messages.push_back({received->from, core::Lane::control, full});
+  return true;
+}
+
 }  // namespace
 
 int main(int argc, char** argv) {
@@ -60,7 +75,7 @@ int main(int argc, char** argv) {
   flags.add("--peers", peers,
             "Comma-separated ID=HOST:PORT of all nodes, broker first, identical on every node: "
             "1=127.0.0.1:4311,2=127.0.0.1:4312,...");
-  add_chat_flags(flags, options, config);
+  add_chat_flags(flags, config);
   std::uint32_t broker_timeout_ms = chat::default_broker_timeout_ms;
   flags.add("--request-timeout-ms", broker_timeout_ms, {100, 30'000},
             "Server: how long a request may wait for the broker");
@@ -76,14 +91,21 @@ int main(int argc, char** argv) {
     return wrong.empty() ? take_members(peers, flags.given("--peer-port"), options, config) : wrong;
   });
 
-  const auto run = [&]<class Core>(chat::Api::Kind kind) {
+  const auto prepare = [&](chat::Api::Kind kind) {
     config.broker_timeout_ms = broker_timeout_ms;
     config.restored = restored;
     const bool is_broker = config.self == config.members.front().id;
     if (!options.record.empty()) chat::room_list().stop_sharing();
-    return net::run_node<chat::WithRoomList<Core>>(config, options, chat::Api(is_broker, kind));
+    return chat::Api(is_broker, kind);
   };
-  return sys::node_main<chat::Definition>(
-      flags, argc, argv, [&] { return run.operator()<chat::LoggedChat>(chat::Api::Kind::shipped); },
-      [&] { return run.operator()<chat::AnyChat>(chat::Api::Kind::any); });
+  const auto run_shipped = [&] {
+    const chat::Api api = prepare(chat::Api::Kind::shipped);
+    return net::run_node<chat::WithRoomList<chat::LoggedChat>>(config, options, api);
+  };
+  const auto run_any = [&] {
+    using Core = chat::WithRoomList<chat::AnyChat>;
+    const chat::Api api = prepare(chat::Api::Kind::any);
+    return sys::run_with_start_limit<Core, reject_say>(config, options, api);
+  };
+  return sys::node_main<chat::Definition>(flags, argc, argv, run_shipped, run_any);
 }

@@ -272,5 +272,5 @@ components:
         reason:
           description: Absent if the HTTP layer rejected the request.
           enum: [bad_request, no_web_socket, too_busy, no_server, no_broker, broker_only, no_such_room, disk_full,
-                 disk_stalled, incompatible_peers, shipped_core_only, stopping, unknown]
+                 disk_stalled, incompatible_peers, shipped_core_only, stopping, unknown, too_many_connections]
         outcome: {enum: [not_done, unknown]}

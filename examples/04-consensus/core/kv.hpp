@@ -151,6 +151,7 @@ class KeyValue {
 
   Version version() const { return version_; }
   std::size_t size() const { return values_.size(); }
+  std::uint64_t stored_bytes() const { return stored_bytes_; }
   void add_to(core::Digest& digest) const;
 
  private:

@@ -65,6 +65,8 @@ class Raft {
   core::Violation check_invariants(bool full) const;
 
   // The state, for those who show or judge it.
+  const Config& config() const { return config_; }
+  std::uint64_t pending_requests() const { return waiting(); }
   core::NodeId self() const { return config_.self; }
   std::uint64_t incarnation() const { return incarnation_; }
   Role role() const { return role_; }

@@ -10,6 +10,7 @@
 #include "messages_wire.hpp"
 #include "net/json_object.hpp"
 #include "net/program.hpp"
+#include "system/start_limit.hpp"
 
 namespace raft {
 
@@ -64,10 +65,29 @@ class AnyApi : public Api {
   ToldRaft idle_;  // never started: Api needs a core to look at
 };
 
+bool stores_value(const Command& command) {
+  const auto* change = std::get_if<ClientRequest>(&command);
+  return change != nullptr && !std::holds_alternative<kv::Delete>(change->operation);
+}
+
+bool reject_value(const Input& input, Ready& ready) {
+  const Refused full{Refusal::no_room};
+  if (const auto* request = std::get_if<core::Request<Protocol>>(&input)) {
+    if (!stores_value(request->command)) return false;
+    ready.replies.push_back({request->session, request->request, full});
+    return true;
+  }
+  const auto* received = std::get_if<core::Receive<Protocol>>(&input);
+  const auto* forward = received == nullptr ? nullptr : std::get_if<Forward>(&received->message);
+  if (forward == nullptr || !stores_value(forward->command)) return false;
+  ready.messages.push_back({received->from, core::Lane::control, Forwarded{forward->id, full}});
+  return true;
+}
+
 }  // namespace
 
 int run_any_node(const Config& config, const net::NodeOptions& options) {
-  return net::run_node<FrontEnd>(config, options, AnyApi(config));
+  return sys::run_with_start_limit<FrontEnd, reject_value>(config, options, AnyApi(config));
 }
 
 }  // namespace raft

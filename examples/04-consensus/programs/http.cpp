@@ -243,6 +243,13 @@ std::string Api::metrics(const Raft& core) const {
   return out;
 }
 
+std::vector<net::Limit> Api::limits(const Raft& core) const {
+  const Config& config = core.config();
+  return {{"stored_bytes", core.machine().stored_bytes(), config.machine.max_stored_bytes},
+          {"pending_requests", core.pending_requests(), config.max_waiting},
+          {"sessions", core.sessions().all().size(), config.max_sessions}};
+}
+
 std::string Api::state(const Raft& core) const {
   return net::ObjectText()
       .json("cluster", cluster_json(core))

@@ -34,6 +34,7 @@
 #include <vector>
 
 #include "net/http.hpp"
+#include "net/limits.hpp"
 #include "net/routes.hpp"
 #include "story.hpp"
 
@@ -63,6 +64,7 @@ class Api {
   std::optional<std::pair<std::string, std::string>> not_ready(const ToldRaft& core) const;
 
   std::string metrics(const Raft& core) const;
+  std::vector<net::Limit> limits(const Raft& core) const;
   core::NodeId leader(const Raft& core) const { return core.leader(); }
   /// A transfer to the voter among `peers` that has most of the log.
   std::optional<std::pair<core::NodeId, Command>> hand_over(

@@ -64,7 +64,8 @@ net::HttpResponse answer_of_machine(const Asked& asked, const Answer& answer) {
           [](const kv::TooLarge&) {
             return not_done(
                 413, reason::too_large,
-                "The value or the whole store would exceed its size limit. Nothing was changed.");
+                "The value would exceed 1 MiB, or the store 64 MiB. Nothing was changed. "
+                "Send a smaller value or delete some keys.");
           },
       },
       answer);
@@ -120,7 +121,8 @@ Words words_of(const Raft& core, const Asked& asked, Refusal why) {
       return {503,
               "The leader changed before this write was committed. Nothing was changed; retry."};
     case Refusal::too_busy:
-      return {429, "Too many requests are pending. Nothing was changed; retry shortly."};
+      return {429,
+              "Too many requests are pending (--max-waiting). Nothing was changed; retry shortly."};
     case Refusal::invalid:
       return words_of_invalid(core, asked);
     case Refusal::no_room:

@@ -524,5 +524,6 @@ components:
           enum: [bad_request, no_such_key, conflict, too_large, unknown, no_leader, not_carried_out,
                  too_busy, invalid, no_room, session_expired, sequence_is_old, members_change,
                  transfer_failed, not_caught_up, bootstrapping, not_a_member, no_quorum, rolled_back,
-                 diverged, disk_full, disk_stalled, incompatible_peers, catching_up, stopping]
+                 diverged, disk_full, disk_stalled, incompatible_peers, catching_up, stopping,
+                 too_many_connections]
         outcome: {enum: [not_done, unknown]}

@@ -26,11 +26,12 @@ std::uint32_t number_in(const std::string& id, char prefix) {
   return id.starts_with(prefix) ? from_text<std::uint32_t>(id.substr(1)).value_or(0) : 0;
 }
 
-/// An ID such as "c1" stays in lowercase.
+/// A name such as "c1" or "leader_commit" stays in lowercase.
 std::string capitalized(std::string text) {
   constexpr std::string_view lowercase = "abcdefghijklmnopqrstuvwxyz";
   constexpr std::string_view uppercase = "ABCDEFGHIJKLMNOPQRSTUVWXYZ";
   if (text.size() < 2 || text.find_first_of("0123456789", 1) == 1) return text;
+  if (text.find('_') < text.find(' ')) return text;
   const std::size_t letter = lowercase.find(text.front());
   if (letter != std::string_view::npos) text.front() = uppercase[letter];
   return text;

@@ -94,11 +94,13 @@ function drawOutages({ events }: Explanation, index: number, place: Place): HTML
 }
 
 function drawEvent(explanation: Explanation, index: number): HTMLElement {
-  const { actors, events, messages, cause, cause_label, at } = explanation;
+  const { actors, names, events, messages, cause, cause_label, at } = explanation;
   const { kind, node, label, text } = events[index];
   const place: Place = (actor) => (actors.indexOf(actor) + 0.5) / actors.length;
   const x = node && actors.includes(node) ? place(node) : 0.5;
-  const own = messages.filter(({ event }) => event === index);
+  // A write's box may be wider than its lane, so it names its node.
+  const named = (one: Arrow) => (one.from === one.to ? { ...one, label: `${names[one.from]}: ${one.label}` } : one);
+  const own = messages.filter(({ event }) => event === index).map(named);
   const isRejected = own.some(({ rejected }) => rejected);
   const mark = index === cause ? drawMark(x, isRejected, cause_label) : "";
   const keyOf = (one: Arrow) => `${one.from} ${one.label} ${one.place} ${one.rejected}`;

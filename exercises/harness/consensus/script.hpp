@@ -79,6 +79,7 @@ class Script : public testing::Test, public exercise::Fixture {
   void receive(std::uint32_t from, const Message& message) {
     tell_received(from, message);
     told_.erase(from);
+    takeover_.reset();
     if (const auto* ack = std::get_if<Appended>(&message)) acknowledged_[from] = *ack;
     if (const auto* request = std::get_if<AppendEntries>(&message)) see_term(request->term);
     step(core::Receive<Protocol>{{from}, message});
@@ -163,7 +164,11 @@ class Script : public testing::Test, public exercise::Fixture {
     return requests.empty() ? AppendEntries{} : requests.back();
   }
 
-  bool leads() { return next_heartbeat(cluster_size).term != Term{}; }
+  bool leads() {
+    if (next_heartbeat(cluster_size).term == Term{}) return false;
+    if (takeover_) examined_ = takeover_;
+    return true;
+  }
 
   // ---- The core as a follower -------------------------------------------------------------------
 
@@ -312,7 +317,8 @@ class Script : public testing::Test, public exercise::Fixture {
     told_replies_.clear();
     unanswered_.clear();
     acknowledged_.clear();
-    last_election_ = {};
+    last_election_ = last_led_ = {};
+    takeover_.reset();
     step(host_.start(config, ++seed_));
   }
 
@@ -397,7 +403,10 @@ class Script : public testing::Test, public exercise::Fixture {
     }
     if (const auto* reply = std::get_if<Voted>(&message)) see_term(reply->term);
     const auto* request = std::get_if<AppendEntries>(&message);
-    if (request != nullptr && to >= 4) unanswered_[to] = request->term;
+    if (request == nullptr) return;
+    if (to >= 4) unanswered_[to] = request->term;
+    if (request->term > last_led_) takeover_ = moment_of(to, sent_[to].back());
+    last_led_ = request->term;
   }
 
   static std::uint32_t leader_of(Term term) {
@@ -430,6 +439,7 @@ class Script : public testing::Test, public exercise::Fixture {
   bool is_muted_ = false;
   Term highest_term_;                                  // that the core has been in
   Term last_election_;                                 // that it has started
+  Term last_led_;                                      // of its last AppendEntries
   std::map<std::uint32_t, std::string> told_;          // the last message to each peer in the story
   std::map<std::uint32_t, Term> unanswered_;           // AppendEntries to nodes 4 and 5
   std::map<std::uint32_t, std::string> told_replies_;  // the last reply to those in the story
@@ -439,6 +449,7 @@ class Script : public testing::Test, public exercise::Fixture {
   std::map<std::uint64_t, Result> results_;
   std::map<std::uint64_t, sim::Moment> replies_;  // to writes_
   std::optional<sim::Moment> examined_;           // what the test looked at last
+  std::optional<sim::Moment> takeover_;  // a term's first AppendEntries, since the last receive()
 };
 
 }  // namespace raft

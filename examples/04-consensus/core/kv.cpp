@@ -110,4 +110,26 @@ void KeyValue::add_to(core::Digest& digest) const {
   for (const auto& [key, value] : values_) digest.add(key).add(value.bytes).add(value.version);
 }
 
+/// Saves the key's original value, and that of the following key. The first original key after any
+/// run of newer keys is therefore in saved_, and next() never has to walk through such a run.
+void KeyValue::Scan::before_apply(const KeyValue& store, const Operation& operation) {
+  const std::string& key = key_of(operation);
+  if (is_done_ || key <= last_key_) return;
+  for (auto live = store.values_.lower_bound(key); live != store.values_.end(); ++live) {
+    if (live->second.version <= version_) saved_.insert(*live);
+    if (live->first != key) break;
+  }
+}
+
+std::optional<Piece> KeyValue::Scan::next(const KeyValue& store) {
+  if (is_done_) return {};
+  const auto live = store.values_.upper_bound(last_key_);
+  if (live != store.values_.end() && live->second.version <= version_) saved_.insert(*live);
+  is_done_ = saved_.empty();
+  if (is_done_) return Changes{version_};
+  const auto first = saved_.extract(saved_.begin());
+  last_key_ = first.key();
+  return Pair{last_key_, std::move(first.mapped().bytes), first.mapped().version};
+}
+
 }  // namespace kv

@@ -148,6 +148,7 @@ class KeyValue {
   std::vector<Piece> pieces() const;
   /// Puts a piece back. A new machine that is given all the pieces of another is equal to it.
   void take(const Piece& piece);
+  class Scan;
 
   Version version() const { return version_; }
   std::size_t size() const { return values_.size(); }
@@ -172,6 +173,24 @@ class KeyValue {
   Version version_ = 0;
   std::map<std::string, Value> values_;
   std::uint64_t stored_bytes_ = 0;
+};
+
+/// Returns, one at a time, the pieces that a store had when the scan began, although the store keeps
+/// changing. It holds no pointer or iterator, so a copy of a scan works with a copy of the store.
+class KeyValue::Scan {
+ public:
+  explicit Scan(const KeyValue& store) : version_(store.version_) {}
+
+  /// Must be called before the store applies any operation.
+  void before_apply(const KeyValue& store, const Operation& operation);
+  /// Empty after the last piece.
+  std::optional<Piece> next(const KeyValue& store);
+
+ private:
+  Version version_;       // of the store when the scan began; a higher version was written later
+  std::string last_key_;  // that next() returned; no key is empty
+  std::map<std::string, Value> saved_;  // original values of keys after last_key_
+  bool is_done_ = false;
 };
 
 }  // namespace kv

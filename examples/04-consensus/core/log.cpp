@@ -10,7 +10,7 @@ Term Log::term_at(Index index) const { return index == base_index_ ? base_term_ 
 
 const Entry& Log::at(Index index) const {
   core::require(index > base_index_ && index <= last_index(), "the log has that entry");
-  return entries_[index - base_index_ - 1];
+  return entries_[index - base_index_ - 1].entry;
 }
 
 bool Log::has(Index index, Term term) const {
@@ -28,6 +28,17 @@ Index Log::last_not_above(Index index, Term term) const {
   while (index >= base_index_ && term_at(index) > term) --index;
   return index;
 }
+
+std::uint64_t Log::end_offset() const {
+  return entries_.empty() ? 0 : entries_.back().offset + size_of(entries_.back().entry);
+}
+
+std::uint64_t Log::bytes_after(Index index) const {
+  core::require(index >= base_index_ && index <= last_index(), "the log has that entry");
+  return index == last_index() ? 0 : end_offset() - entries_[index - base_index_].offset;
+}
+
+void Log::append(Entry entry) { entries_.push_back({std::move(entry), end_offset()}); }
 
 void Log::truncate(Index first) {
   core::require(first > base_index_, "compacted entries are never truncated");
@@ -47,13 +58,6 @@ void Log::restart_behind(Index index, Term term) {
   entries_.clear();
   base_index_ = index;
   base_term_ = term;
-}
-
-std::span<const Entry> Log::slice(Index first, std::uint64_t count) const {
-  core::require(first > base_index_, "the log has that entry");
-  if (first > last_index()) return {};
-  return std::span(entries_).subspan(first - base_index_ - 1,
-                                     std::min(count, last_index() - first + 1));
 }
 
 }  // namespace raft

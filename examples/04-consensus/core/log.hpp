@@ -3,12 +3,14 @@
 #pragma once
 
 #include <cstdint>
-#include <span>
-#include <vector>
+#include <deque>
 
 #include "messages.hpp"
 
 namespace raft {
+
+/// Approximately, in bytes.
+std::uint64_t size_of(const Entry& entry);
 
 class Log {
  public:
@@ -31,7 +33,10 @@ class Log {
   /// base, only so much is known of it.
   Index last_not_above(Index index, Term term) const;
 
-  void append(Entry entry) { entries_.push_back(std::move(entry)); }
+  /// The size of the entries after `index`, which must be between the base and the last entry.
+  std::uint64_t bytes_after(Index index) const;
+
+  void append(Entry entry);
   /// Removes the entry at `first`, which is behind the base, and all that follow.
   void truncate(Index first);
   /// Removes all up to `index`, which must be there. A snapshot has them.
@@ -39,13 +44,18 @@ class Log {
   /// Nothing is left, and what follows goes behind this entry.
   void restart_behind(Index index, Term term);
 
-  /// Entries `first` to `first + count - 1`, or as many of them as there are.
-  std::span<const Entry> slice(Index first, std::uint64_t count) const;
-
  private:
+  struct Slot {
+    Entry entry;
+    std::uint64_t offset = 0;  // the previous slot's offset plus the size of its entry
+  };
+
+  std::uint64_t end_offset() const;
+
   Index base_index_ = 0;
   Term base_term_;
-  std::vector<Entry> entries_;  // entry i is [i - base_index_ - 1]
+  // Not a vector, which would move every entry in the step that grows or compacts it.
+  std::deque<Slot> entries_;  // entry i is [i - base_index_ - 1]
 };
 
 }  // namespace raft

@@ -39,6 +39,7 @@ void Raft::step(const core::Now& now, const Input& input, Ready& ready) noexcept
              },
              input);
   settle(now, out);
+  drop_saved_entries(now);
   if (snapshot_is_due()) save_snapshot(out);
 }
 

@@ -49,9 +49,6 @@ using Ready = core::Ready<Protocol>;
 
 enum class Role : std::uint8_t { follower, candidate, leader };
 
-/// Approximately, in bytes.
-std::uint64_t size_of(const Entry& entry);
-
 class Raft {
  public:
   using Protocol = raft::Protocol;
@@ -167,14 +164,15 @@ class Raft {
   struct Progress {
     Index next_index = 0;
     Index match_index = 0;
-    bool probing = false;                // where the logs part is being found out
-    std::deque<Index> in_flight;         // the last entry of each message that is not answered
-    std::uint64_t round = 0;             // the last that it has answered
-    core::Instant heard_at;              // when it answered last
-    std::optional<Sending> sending;      // when it needs what is no longer in the log
-    std::uint64_t match_round = 0;       // the leader's round when match_index last advanced
-    std::uint64_t full_until_round = 0;  // its disk counts as full until it answers this round
-    bool paused = false;                 // it gets heartbeats only
+    bool probing = false;                 // where the logs part is being found out
+    std::deque<Index> in_flight;          // the last entry of each message that is not answered
+    std::uint64_t round = 0;              // the last that it has answered
+    core::Instant heard_at;               // when it answered last
+    std::optional<Sending> sending;       // when it needs what is no longer in the log
+    std::optional<Index> snapshot_index;  // of the snapshot sent to it, until it has caught up
+    std::uint64_t match_round = 0;        // the leader's round when match_index last advanced
+    std::uint64_t full_until_round = 0;   // its disk counts as full until it answers this round
+    bool paused = false;                  // it gets heartbeats only
 
     bool is_full() const { return round < full_until_round; }
   };
@@ -246,8 +244,8 @@ class Raft {
   void send_heartbeats(const core::Now& now, Decisions& out);
   void send_to_all(Decisions& out);
   void send_entries(core::NodeId to, Decisions& out);
-  void send(core::NodeId to, Index prev_log_index, std::span<const Entry> entries, Decisions& out);
-  std::span<const Entry> next_batch(Index first) const;
+  void send(core::NodeId to, Index prev_log_index, std::vector<Entry> entries, Decisions& out);
+  std::vector<Entry> next_batch(Index first) const;
   void advance_commit(const core::Now& now, Decisions& out);
   void commit(Index index, Decisions& out);
   void apply_committed(Decisions& out);
@@ -334,11 +332,12 @@ class Raft {
   bool snapshot_is_due() const;
   void save_snapshot(Decisions& out);
   void save_next_piece(Decisions& out);
-  void drop_saved_entries();
+  void finish_saving();
+  void drop_saved_entries(const core::Now& now);
   void on_bulk_persisted(const core::Now& now, core::WriteSeq seq, Decisions& out);
   void send_snapshot(core::NodeId to, Decisions& out);
-  void send_piece(core::NodeId to, std::uint64_t begin, Decisions& out);
-  void repeat_lost_pieces(Decisions& out);
+  void send_piece(core::NodeId to, Decisions& out);
+  void repeat_lost_pieces(const core::Now& now, Decisions& out);
   void on_snapshot_received(const core::Now& now, core::NodeId from,
                             const SnapshotReceived& received, Decisions& out);
   void on_install_snapshot(const core::Now& now, core::NodeId from, const InstallSnapshot& piece,
@@ -349,7 +348,8 @@ class Raft {
   static void take(const SnapshotPart& part, SnapshotHead& head, Sessions& sessions,
                    Machine& machine);
   Snapshot cut_snapshot() const;
-  std::span<const SnapshotPart> piece_of(const Snapshot& snapshot, std::uint64_t begin) const;
+  void preserve_snapshots(const Operation& operation);
+  std::vector<SnapshotPart> next_chunk(Snapshot& snapshot) const;
   core::WriteSeq commit_bulk(core::WriteSeq covers, Decisions& out);
   core::WriteSeq write_of(Index index) const;
   void compact_log(Index index);
@@ -432,6 +432,8 @@ class Raft {
   // Snapshots.
   std::uint64_t log_bytes_ = 0;    // about, since the last was cut
   std::uint64_t saved_bytes_ = 0;  // about, of the last
+  Index droppable_ = 0;            // entries up to here are saved, and can leave memory
+  core::Instant next_drop_;        // of more such entries
   std::optional<Saving> saving_;
   std::optional<Receiving> receiving_;
 };

@@ -47,6 +47,7 @@ void add_progress(core::Digest& digest, const auto& progress) {
       .add(std::uint64_t{progress.paused});
   for (const Index last : progress.in_flight) digest.add(last);
   if (progress.sending) add(digest, *progress.sending);
+  if (progress.snapshot_index) digest.add(*progress.snapshot_index);
 }
 
 }  // namespace
@@ -116,6 +117,7 @@ std::uint64_t Raft::digest() const {
   }
   for (const auto& [index, write] : written_at_) digest.add(index).add(write);
   digest.add(journal_.last_bulk_write()).add(log_bytes_).add(saved_bytes_);
+  if (droppable_ > log_.base_index()) digest.add(droppable_).add(next_drop_);
   if (saving_) add(digest, *saving_);
   if (receiving_) add(digest, *receiving_);
   return digest.value();

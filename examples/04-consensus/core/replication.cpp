@@ -111,15 +111,17 @@ void Raft::append(const core::Now& now, Payload payload, Decisions& out) {
 
 void Raft::send_heartbeats(const core::Now& now, Decisions& out) {
   heartbeat_deadline_ = now.mono + std::chrono::milliseconds(config_.heartbeat_ms);
-  repeat_lost_pieces(out);
+  repeat_lost_pieces(now, out);
   notify_removed(now, out);
   complete_founding(now, out);
   begin_round(now, out);
 }
 
+/// A node that needs a snapshot gets it when it next replies. If it is down, a snapshot taken now
+/// would be stale by the time it returns.
 void Raft::send_to_all(Decisions& out) {
   for (const auto& [node, progress] : progress_) {
-    if (node != config_.self) send_entries(node, out);
+    if (node != config_.self && progress.next_index > log_.base_index()) send_entries(node, out);
   }
 }
 
@@ -136,38 +138,36 @@ void Raft::send_entries(core::NodeId to, Decisions& out) {
   if (progress.next_index <= log_.base_index()) return send_snapshot(to, out);
   while (!progress.probing && !progress.paused &&
          progress.in_flight.size() < config_.max_in_flight) {
-    const std::span<const Entry> entries = next_batch(progress.next_index);
+    std::vector<Entry> entries = next_batch(progress.next_index);
     if (entries.empty()) return;
-    send(to, progress.next_index - 1, entries, out);
+    const Index prev_log_index = progress.next_index - 1;
     progress.next_index += entries.size();
+    send(to, prev_log_index, std::move(entries), out);
     progress.in_flight.push_back(progress.next_index - 1);
   }
 }
 
-void Raft::send(core::NodeId to, Index prev_log_index, std::span<const Entry> entries,
-                Decisions& out) {
+void Raft::send(core::NodeId to, Index prev_log_index, std::vector<Entry> entries, Decisions& out) {
   // To one that waits for a snapshot: behind nothing, which every log has.
   if (prev_log_index < log_.base_index()) prev_log_index = 0;
   say_at_once(to,
-              AppendEntries{current_term_,
-                            prev_log_index,
+              AppendEntries{current_term_, prev_log_index,
                             prev_log_index == 0 ? Term{} : log_.term_at(prev_log_index),
-                            {entries.begin(), entries.end()},
-                            commit_index_,
-                            round_},
+                            std::move(entries), commit_index_, round_},
               out);
 }
 
-std::span<const Entry> Raft::next_batch(Index first) const {
-  const std::span<const Entry> entries = log_.slice(first, config_.max_entries);
+std::vector<Entry> Raft::next_batch(Index first) const {
+  const Index end = std::min(log_.last_index() + 1, first + config_.max_entries);
+  std::vector<Entry> entries;
+  entries.reserve(static_cast<std::size_t>(end - first));
   std::uint64_t bytes = 0;
-  std::size_t count = 0;
-  while (count < entries.size()) {
-    bytes += size_of(entries[count]);
-    if (count > 0 && bytes > config_.max_message_bytes) break;
-    ++count;
+  for (Index index = first; index < end; ++index) {
+    bytes += size_of(log_.at(index));
+    if (index > first && bytes > config_.max_message_bytes) break;
+    entries.push_back(log_.at(index));
   }
-  return entries.first(count);
+  return entries;
 }
 
 /// What is known of a node, when this one leads in `term`.
@@ -195,6 +195,7 @@ void Raft::on_appended(const core::Now& now, core::NodeId from, const Appended& 
   while (!in_flight.empty() && in_flight.front() <= progress->match_index) in_flight.pop_front();
   std::optional<Sending>& sending = progress->sending;
   if (sending && progress->match_index >= sending->snapshot.last_included_index) sending.reset();
+  if (progress->match_index >= commit_index_) progress->snapshot_index.reset();
   advance_commit(now, out);
   if (role_ != Role::leader) return;  // its last deed was to commit that it is no member
   serve_reads(now, out);
@@ -256,6 +257,7 @@ Result Raft::apply(Index index, const Payload& payload) {
           [](const Nothing&) { return Result(Done{}); },
           [](const Members&) { return Result(Done{}); },
           [&](const Change& change) {
+            preserve_snapshots(change.operation);
             if (change.once) {
               return apply_once(index, change.operation, *change.once);
             }

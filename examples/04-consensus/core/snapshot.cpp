@@ -1,12 +1,15 @@
 // Snapshots: section 7 of the paper. They keep the log short, on disk and in memory, and bring a
 // follower up to date that needs what is no longer in the log.
 //
-// A snapshot is cut in one step, so that it is the state of one moment, and written or sent in
-// pieces, each of which waits for the one before it: entries and heartbeats go on in between. It
-// counts when its last piece is on disk; only then what it stands for is dropped.
+// A snapshot is the state at one index, but copying a large state in one step would stop the
+// heartbeats. So only the membership and the sessions are copied. The state machine is scanned one
+// chunk at a time, and before an entry changes a value, every open scan saves the original. Each
+// chunk waits until the previous chunk is written or acknowledged. A snapshot takes effect when its
+// last chunk is durable, and only then are its entries dropped.
 #include "snapshot.hpp"
 
 #include <algorithm>
+#include <chrono>
 #include <iterator>
 
 #include "core/overloaded.hpp"
@@ -22,12 +25,6 @@ std::uint64_t size_of(const SnapshotPart& part) {
   return about + (of_machine == nullptr ? 0 : size_of(of_machine->piece));
 }
 
-std::uint64_t size_of(const Snapshot& snapshot) {
-  std::uint64_t bytes = 0;
-  for (const SnapshotPart& part : *snapshot.parts) bytes += size_of(part);
-  return bytes;
-}
-
 Record record_of(const SnapshotPart& part) {
   return std::visit([](const auto& piece) { return Record(piece); }, part);
 }
@@ -36,25 +33,34 @@ Record record_of(const SnapshotPart& part) {
 
 /// The state behind what has been applied.
 Snapshot Raft::cut_snapshot() const {
-  std::vector<SnapshotPart> parts;
+  std::deque<SnapshotPart> parts;
   const Term term = log_.term_at(last_applied_);
   parts.push_back(membership_.at(last_applied_, term));
   for (const auto& [session, state] : sessions_.all()) parts.push_back(state);
-  for (Piece& piece : machine_.pieces()) parts.push_back(MachinePart{std::move(piece)});
-  return {last_applied_, term, std::make_shared<const std::vector<SnapshotPart>>(std::move(parts))};
+  return {last_applied_, term, std::move(parts), ScanOf<Machine>(machine_)};
 }
 
-/// The parts from `begin` on that go together: one at least, unless there is none.
-std::span<const SnapshotPart> Raft::piece_of(const Snapshot& snapshot, std::uint64_t begin) const {
-  const auto rest = std::span(*snapshot.parts).subspan(static_cast<std::size_t>(begin));
-  std::size_t count = 0;
-  std::uint64_t bytes = 0;
-  while (count < rest.size()) {
-    bytes += size_of(rest[count]);
-    if (count > 0 && bytes > config_.max_message_bytes) break;
-    ++count;
+void Raft::preserve_snapshots(const Operation& operation) {
+  if (saving_) saving_->snapshot.scan.before_apply(machine_, operation);
+  for (auto& [node, progress] : progress_) {
+    if (progress.sending) progress.sending->snapshot.scan.before_apply(machine_, operation);
   }
-  return rest.first(count);
+}
+
+/// As many parts as fit into a message: at least one, unless all were read.
+std::vector<SnapshotPart> Raft::next_chunk(Snapshot& snapshot) const {
+  std::deque<SnapshotPart>& parts = snapshot.parts;
+  std::vector<SnapshotPart> chunk;
+  std::uint64_t bytes = 0;
+  while (!parts.empty()) {
+    bytes += size_of(parts.front());
+    if (!chunk.empty() && bytes > config_.max_message_bytes) break;
+    chunk.push_back(std::move(parts.front()));
+    parts.pop_front();
+    if (!parts.empty()) continue;
+    if (auto piece = snapshot.scan.next(machine_)) parts.push_back(MachinePart{std::move(*piece)});
+  }
+  return chunk;
 }
 
 // ---- To the own disk ----------------------------------------------------------------------------
@@ -82,26 +88,29 @@ void Raft::save_snapshot(Decisions& out) {
   receiving_.reset();
   saving_ = Saving{cut_snapshot(), covers, 0, {}};
   log_bytes_ = 0;
-  saved_bytes_ = size_of(saving_->snapshot);
+  saved_bytes_ = 0;
   journal_.write_bulk(core::WriteKind::begin, {}, out.ready);
 }
 
 /// The next piece, or, behind the last, what makes it count.
 void Raft::save_next_piece(Decisions& out) {
-  const std::span<const SnapshotPart> piece = piece_of(saving_->snapshot, saving_->written);
+  const std::vector<SnapshotPart> piece = next_chunk(saving_->snapshot);
   if (piece.empty()) {
     saving_->commit = commit_bulk(saving_->covers, out);
     return;
   }
   std::vector<Record> records;
-  for (const SnapshotPart& part : piece) records.push_back(record_of(part));
+  for (const SnapshotPart& part : piece) {
+    records.push_back(record_of(part));
+    saved_bytes_ += size_of(part);
+  }
   saving_->written += piece.size();
   journal_.write_bulk(core::WriteKind::chunk, std::move(records), out.ready);
 }
 
 /// A few entries stay for followers that are a little behind. Their size is limited as well as
 /// their number, because they stay in memory.
-void Raft::drop_saved_entries() {
+void Raft::finish_saving() {
   const Index saved = saving_->snapshot.last_included_index;
   saving_.reset();
   constexpr std::uint64_t max_kept_bytes = 64 << 20;
@@ -111,11 +120,30 @@ void Raft::drop_saved_entries() {
          bytes < max_kept_bytes) {
     bytes += size_of(log_.at(base--));
   }
-  compact_log(base);
+  droppable_ = base;
+}
+
+/// Keeps what a follower needs after its snapshot, or that follower would need another snapshot.
+/// Freeing a long log takes time too, so it is done in batches.
+void Raft::drop_saved_entries(const core::Now& now) {
+  constexpr Index batch = 10'000;
+  constexpr std::chrono::milliseconds between_batches(20);
+  const Index base = log_.base_index();
+  if (droppable_ <= base || now.mono < next_drop_) return;
+  Index last = std::min(droppable_, base + batch);
+  for (const auto& [node, progress] : progress_) {
+    if (!progress.snapshot_index) continue;
+    const Index covered = std::max(*progress.snapshot_index, progress.match_index);
+    if (covered < base || covered >= last) continue;
+    const std::uint64_t extra_bytes = log_.bytes_after(covered) - log_.bytes_after(droppable_);
+    if (extra_bytes <= max_catch_up_bytes(config_)) last = covered;
+  }
+  if (last == base + batch) next_drop_ = now.mono + between_batches;
+  compact_log(last);
 }
 
 void Raft::on_bulk_persisted(const core::Now& now, core::WriteSeq seq, Decisions& out) {
-  if (saving_ && saving_->commit == seq) return drop_saved_entries();
+  if (saving_ && saving_->commit == seq) return finish_saving();
   if (receiving_ && receiving_->commit == seq) return install(now, out);
   if (saving_ && journal_.last_bulk_write() == seq) save_next_piece(out);
 }
@@ -142,44 +170,35 @@ void Raft::compact_log(Index index) {
 
 // ---- The leader, to a follower ------------------------------------------------------------------
 
-/// One piece is under way to each follower. Several share a snapshot as long as the log goes on
-/// from it.
+/// Each follower gets a snapshot of its own, with one chunk in flight.
 void Raft::send_snapshot(core::NodeId to, Decisions& out) {
   Progress& progress = progress_.at(to);
   if (progress.sending || progress.paused) return;
-  std::optional<Snapshot> snapshot;
-  for (const auto& [node, other] : progress_) {
-    const bool is_usable =
-        other.sending && other.sending->snapshot.last_included_index >= log_.base_index();
-    if (is_usable) snapshot = other.sending->snapshot;
-  }
   progress.in_flight.clear();
-  progress.sending = Sending{snapshot ? *snapshot : cut_snapshot(), 0, 0};
-  send_piece(to, 0, out);
+  progress.snapshot_index = last_applied_;
+  progress.sending = Sending{cut_snapshot(), {}, 0, 0};
+  progress.sending->chunk = next_chunk(progress.sending->snapshot);
+  send_piece(to, out);
 }
 
-void Raft::send_piece(core::NodeId to, std::uint64_t begin, Decisions& out) {
+void Raft::send_piece(core::NodeId to, Decisions& out) {
   Sending& sending = *progress_.at(to).sending;
   const Snapshot& snapshot = sending.snapshot;
-  const std::span<const SnapshotPart> piece = piece_of(snapshot, begin);
-  sending.begin = begin;
   sending.heartbeats = 0;
-  const bool done = begin + piece.size() == snapshot.parts->size();
-  out.ready.messages.push_back({to, core::Lane::bulk,
-                                InstallSnapshot{current_term_,
-                                                snapshot.last_included_index,
-                                                snapshot.last_included_term,
-                                                begin,
-                                                done,
-                                                {piece.begin(), piece.end()}}});
+  out.ready.messages.push_back(
+      {to, core::Lane::bulk,
+       InstallSnapshot{current_term_, snapshot.last_included_index, snapshot.last_included_term,
+                       sending.begin, snapshot.parts.empty(), sending.chunk}});
 }
 
 /// A time-out's worth of heartbeats is enough for any answer but the last, which waits for a disk.
-void Raft::repeat_lost_pieces(Decisions& out) {
+/// A transfer to a silent follower is abandoned, because its scan would save more and more values.
+void Raft::repeat_lost_pieces(const core::Now& now, Decisions& out) {
   const std::uint32_t patience = config_.election_timeout_ms / config_.heartbeat_ms;
   for (auto& [node, progress] : progress_) {
+    if (now.mono >= progress.heard_at + 10 * election_timeout()) progress.sending.reset();
     if (!progress.sending || ++progress.sending->heartbeats <= patience) continue;
-    send_piece(node, progress.sending->begin, out);
+    send_piece(node, out);
   }
 }
 
@@ -188,10 +207,17 @@ void Raft::on_snapshot_received(const core::Now& now, core::NodeId from,
   see_term(now, received.term, out);
   Progress* progress = progress_of(now, from, received.term);
   if (progress == nullptr || !progress->sending) return;
-  const Snapshot& snapshot = progress->sending->snapshot;
-  const bool is_it = snapshot.last_included_index == received.last_included_index &&
-                     received.next_offset < snapshot.parts->size();
-  if (is_it) send_piece(from, received.next_offset, out);
+  Sending& sending = *progress->sending;
+  if (sending.snapshot.last_included_index != received.last_included_index) return;
+  if (received.next_offset < sending.begin) {  // it has lost chunks, and a scan cannot go back
+    progress->sending.reset();
+    return send_snapshot(from, out);
+  }
+  const std::uint64_t end = sending.begin + sending.chunk.size();
+  if (received.next_offset < end || sending.snapshot.parts.empty()) return;
+  sending.begin = end;
+  sending.chunk = next_chunk(sending.snapshot);
+  send_piece(from, out);
 }
 
 // ---- The follower -------------------------------------------------------------------------------
@@ -256,7 +282,7 @@ void Raft::take(const SnapshotPart& part, SnapshotHead& head, Sessions& sessions
 /// It is on disk, and takes the place of the state and of the log (Figure 13, steps 6 to 8), unless
 /// the log has brought as much in the meantime.
 void Raft::install(const core::Now& now, Decisions& out) {
-  const Receiving received = *std::exchange(receiving_, {});
+  Receiving received = *std::exchange(receiving_, {});
   const SnapshotHead& head = received.head;
   const Index last = head.last_included_index;
   log_bytes_ = 0;
@@ -270,8 +296,10 @@ void Raft::install(const core::Now& now, Decisions& out) {
       membership_.restart_from(head);
       adopt_members(now, out);
     }
-    machine_ = received.machine;
-    sessions_ = received.sessions;
+    // This node may have been elected meanwhile, and its scans cannot outlive their state machine.
+    for (auto& [node, progress] : progress_) progress.sending.reset();
+    machine_ = std::move(received.machine);
+    sessions_ = std::move(received.sessions);
     commit_index_ = last;
     last_applied_ = last;
     forget_proposals(out);

@@ -2,7 +2,9 @@
 #pragma once
 
 #include <cstdint>
-#include <memory>
+#include <deque>
+#include <optional>
+#include <utility>
 #include <vector>
 
 #include "machine.hpp"
@@ -11,12 +13,41 @@
 
 namespace raft {
 
-/// The state behind an entry, as one moment left it. It never changes, and is shared by all who
-/// write or send it.
+/// How much extra log a leader keeps for followers that catch up from a snapshot: 64 MiB by default.
+inline std::uint64_t max_catch_up_bytes(const Config& config) {
+  return std::uint64_t{16} * config.snapshot_bytes;
+}
+
+/// A state machine without a Scan of its own (see kv.hpp) is copied in one step.
+template <class M>
+class ScanOf {
+ public:
+  explicit ScanOf(const M& machine) : pieces_(machine.pieces()) {}
+
+  void before_apply(const M&, const Operation&) {}
+  std::optional<Piece> next(const M&) {
+    if (returned_ == pieces_.size()) return {};
+    return std::move(pieces_[returned_++]);
+  }
+
+ private:
+  std::vector<Piece> pieces_;
+  std::uint32_t returned_ = 0;
+};
+
+template <class M>
+  requires requires { typename M::Scan; }
+class ScanOf<M> : public M::Scan {
+ public:
+  explicit ScanOf(const M& machine) : M::Scan(machine) {}
+};
+
+/// The state after one entry. It can be read once, in chunks, while later entries are applied.
 struct Snapshot {
   Index last_included_index = 0;
   Term last_included_term;
-  std::shared_ptr<const std::vector<SnapshotPart>> parts;
+  std::deque<SnapshotPart> parts;  // that come before the rest of the scan; empty: all were read
+  ScanOf<Machine> scan;
 };
 
 /// One that is being written to the disk, piece by piece.
@@ -30,8 +61,9 @@ struct Saving {
 /// One that is being sent to a follower.
 struct Sending {
   Snapshot snapshot;
-  std::uint64_t begin = 0;       // of the parts that are on their way
-  std::uint32_t heartbeats = 0;  // since they were sent
+  std::vector<SnapshotPart> chunk;  // in flight
+  std::uint64_t begin = 0;          // of the parts that are on their way
+  std::uint32_t heartbeats = 0;     // since they were sent
 };
 
 /// One that comes from the leader, piece by piece.

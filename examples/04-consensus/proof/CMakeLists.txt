@@ -4,7 +4,7 @@ lab_library(raft_rules
   LINKS raft_narrator check)
 lab_library(raft_full_checker
   SOURCES applied_state.cpp full_checker.cpp invariants.cpp invariants_extensions.cpp invariants_log.cpp
-          invariants_members.cpp invariants_requests.cpp
+          invariants_members.cpp invariants_recovery.cpp invariants_requests.cpp
   LINKS raft_rules)
 
 lab_program(raft_sim SOURCES raft_sim_main.cpp lost_leader.cpp LINKS raft_full_checker sim_allocator)

@@ -51,7 +51,9 @@ void Invariants::check(const Step& step) {
   check_pre_votes(step, before);
   check_transfer(step, before);
   check_compaction(step, before);
+  check_kept_entries(step, before);
   check_log_growth(step, before);
+  track_disk(step, before);
   track_log_end(step, before);
   remember(step, before, has_new_members);
 }

@@ -18,6 +18,7 @@
 #include "raft.hpp"
 #include "rules.hpp"
 #include "sim/judge.hpp"
+#include "sim/scripted_host.hpp"
 
 namespace raft {
 
@@ -111,6 +112,10 @@ class Invariants : public sim::Judge {
     Lease lease;
     std::set<core::NodeId> pre_voters;  // for the next term
     Bulk bulk;
+    sim::ScriptedDisk<Protocol> disk;  // as if all its writes were durable
+    core::WriteSeq last_commit;        // of a snapshot
+    Index saved_index = 0;             // of its own latest durable snapshot
+    Term sent_snapshot_in;
     std::size_t checked_messages = 0;  // in this turn
     std::size_t checked_replies = 0;
   };
@@ -138,6 +143,7 @@ class Invariants : public sim::Judge {
   void check_message(const Step& step, const Before& before, const core::Send<Protocol>& sent);
   void check_transfer(const Step& step, const Before& before);
   void check_compaction(const Step& step, Before& before);
+  void check_kept_entries(const Step& step, Before& before);
   void check_log_growth(const Step& step, Before& before);
 
   // invariants_log.cpp
@@ -148,7 +154,11 @@ class Invariants : public sim::Judge {
   void check_commit(const Step& step, const Before& before);
   void check_sequence(const Step& step, Index index);
   void check_evictions(const Step& step, const AppliedState& earlier);
-  void check_state(const Step& step);
+  void check_state(const Step& step, const Raft& raft, const std::string& action);
+
+  // invariants_recovery.cpp
+  void track_disk(const Step& step, Before& before);
+  void check_recovery(const Step& step, const core::Recovered<Protocol>& disk);
 
   // invariants_members.cpp
   void check_members(const Step& step, Before& before, bool has_new_members);

@@ -131,11 +131,27 @@ void Invariants::check_compaction(const Step& step, Before& before) {
   if (!previous.is_commit && bulk.seq == previous.seq) {
     report(Rule::log_compaction, step, "stopped writing " + snapshot + " before committing it");
   }
-  if (previous.is_commit && raft.log().base_index() + config_.keep_entries < previous.snapshot) {
-    report(Rule::log_compaction, step,
-           "saved " + snapshot + ", but still keeps " + index_label(raft.log().base_index() + 1) +
-               "; keep_entries is " + std::to_string(config_.keep_entries));
+  if (previous.is_commit) before.saved_index = previous.snapshot;
+}
+
+/// Only a leader that has sent a snapshot may keep more than keep_entries, and only up to a limit.
+void Invariants::check_kept_entries(const Step& step, Before& before) {
+  const Raft& raft = step.raft;
+  for (const auto& sent : step.ready.messages) {
+    const auto* chunk = std::get_if<InstallSnapshot>(&sent.message);
+    if (chunk != nullptr) before.sent_snapshot_in = chunk->term;
   }
+  const Index first = raft.log().base_index() + 1;
+  std::uint64_t extra_bytes = 0;
+  for (Index index = first; index + config_.keep_entries <= before.saved_index; ++index) {
+    extra_bytes += size_of(raft.log().at(index));
+  }
+  const bool may_keep =
+      raft.role() == Role::leader && before.sent_snapshot_in == raft.current_term();
+  if (extra_bytes <= (may_keep ? max_catch_up_bytes(config_) : 0)) return;
+  report(Rule::log_compaction, step,
+         "saved its snapshot up to " + index_label(before.saved_index) + ", but still keeps " +
+             index_label(first) + "; keep_entries is " + std::to_string(config_.keep_entries));
 }
 
 void Invariants::check_log_growth(const Step& step, Before& before) {

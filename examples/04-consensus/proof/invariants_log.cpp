@@ -123,7 +123,7 @@ void Invariants::check_commit(const Step& step, const Before& before) {
            "committed " + label(Position{log.term_at(index), index}) +
                ", but the entry that was committed there is from " + label(term));
   }
-  check_state(step);
+  check_state(step, step.raft, last == log.base_index() ? "loaded a snapshot of " : "applied ");
 }
 
 /// A session that does not record a write would apply its retry again.
@@ -159,8 +159,8 @@ void Invariants::check_evictions(const Step& step, const AppliedState& earlier) 
   }
 }
 
-void Invariants::check_state(const Step& step) {
-  const Raft& raft = step.raft;
+/// `raft` is the node itself, or what it would be after a restart.
+void Invariants::check_state(const Step& step, const Raft& raft, const std::string& action) {
   core::Digest digest;
   for (const auto& [session, state] : raft.sessions().all()) {
     digest.add(session).add(state.sequence).add(state.used_at);
@@ -173,7 +173,7 @@ void Invariants::check_state(const Step& step) {
   raft.machine().add_to(digest);
   const auto first = states_.find(raft.last_applied());
   if (first != states_.end() && first->second.digest == digest.value()) return;
-  AppliedState own{raft.self(), raft.machine(), raft.sessions().all()};
+  AppliedState own{step.raft.self(), raft.machine(), raft.sessions().all()};
   if (first == states_.end()) {
     if (!states_.empty()) check_evictions(step, states_.rbegin()->second.contents);
     states_.emplace(raft.last_applied(), State{digest.value(), std::move(own)});
@@ -184,10 +184,9 @@ void Invariants::check_state(const Step& step) {
     const auto* change = std::get_if<Change>(&entry.second);
     if (change != nullptr) keys.insert(kv::key_of(change->operation));
   }
-  const bool is_loaded = raft.last_applied() == raft.log().base_index();
   report(Rule::same_state, step,
-         (is_loaded ? "loaded a snapshot of " : "applied ") + index_label(raft.last_applied()) +
-             ", but " + first_difference(own, first->second.contents, keys) +
+         action + index_label(raft.last_applied()) + ", but " +
+             first_difference(own, first->second.contents, keys) +
              " when that node first applied this index");
 }
 

@@ -147,6 +147,18 @@ TEST_F(RaftInvariants, CatchASnapshotThatIsNeverCommitted) {
   EXPECT_TRUE(found().contains("stopped writing its snapshot up to index 1")) << found();
 }
 
+TEST_F(RaftInvariants, CatchAWrongSnapshotWithoutARestart) {
+  mistake_ = [](Ready& ready) {
+    for (auto& write : ready.writes) {
+      if (write.kind == core::WriteKind::chunk)
+        write.records.push_back(MachinePart{kv::Changes{7}});
+    }
+  };
+  start(config_);
+  time_out();
+  EXPECT_TRUE(found().contains("saved a snapshot of index 1, but")) << found();
+}
+
 TEST_F(RaftInvariants, CatchATransferThatGetsNoResponse) {
   start(config_);
   time_out();

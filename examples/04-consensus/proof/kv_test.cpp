@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include "core/prng.hpp"
+
 namespace kv {
 
 namespace {
@@ -71,6 +73,31 @@ TEST(KeyValue, ItsPiecesMakeAnotherThatIsEqual) {
   copy.add_to(other);
   EXPECT_EQ(one.value(), other.value());
   EXPECT_EQ(copy.apply(Put{"a", bytes("1"), {}}), Answer(Stored{4}));
+}
+
+TEST(KeyValue, AScanReturnsTheStateAtItsStartWhateverChanges) {
+  for (std::uint64_t seed = 0; seed < 500; ++seed) {
+    core::Prng prng(seed);
+    const auto random_operation = [&] {
+      const std::string key = std::to_string(prng.below(20));
+      const Operation operations[] = {Put{key, bytes("p"), {}}, Put{key, bytes("c"), 0},
+                                      Append{key, bytes("a")}, Delete{key, {}}};
+      return operations[prng.below(4)];
+    };
+    KeyValue store({});
+    for (std::uint64_t i = prng.below(30); i > 0; --i) store.apply(random_operation());
+    const std::vector<Piece> expected = store.pieces();
+    KeyValue::Scan scan(store);
+    for (const Piece& piece : expected) {
+      for (std::uint64_t i = prng.below(10); i > 0; --i) {
+        const Operation operation = random_operation();
+        scan.before_apply(store, operation);
+        store.apply(operation);
+      }
+      ASSERT_EQ(scan.next(store), piece) << "seed " << seed;
+    }
+    EXPECT_FALSE(scan.next(store));
+  }
 }
 
 }  // namespace kv

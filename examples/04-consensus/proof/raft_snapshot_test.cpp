@@ -1,4 +1,6 @@
 // Snapshots (section 7), and sessions, which they keep.
+#include <memory>
+#include <set>
 #include <string>
 
 #include "raft_test.hpp"
@@ -43,6 +45,49 @@ std::string value_of_k(TestCluster& cluster) {
   cluster.run(milliseconds(200));
   return cluster.text(read);
 }
+
+/// A follower has missed compacted entries, and its messages move only when the test says so.
+class SnapshotTransfer : public testing::Test {
+ protected:
+  SnapshotTransfer() {
+    cluster_.elect();
+    leader_ = cluster_.leader();
+    slow_ = leader_ % 3 + 1;
+    cluster_.cut(slow_);
+    put_many(cluster_, 50);
+    cluster_.mend(slow_);
+    cluster_.time_out(leader_);
+    for (int i = 0; i < 4; ++i) round_trip(slow_);
+  }
+
+  void round_trip(std::uint32_t follower) {
+    for (const auto& chunk : cluster_.under_way<InstallSnapshot>(follower)) {
+      snapshots_.insert(chunk.last_included_index);
+    }
+    cluster_.deliver(leader_, follower);
+    cluster_.deliver(follower, leader_);
+  }
+
+  void write(int count) {
+    for (int i = 0; i < count; ++i) {
+      cluster_.ask(leader_, ClientRequest{kv::Append{"k6", core::Bytes("x")}});
+      round_trip(slow_ % 3 + 1);
+    }
+  }
+
+  /// Returns how many snapshots it took.
+  std::size_t catch_up() {
+    for (int i = 0; i < 30; ++i) round_trip(slow_);
+    cluster_.run(milliseconds(100));
+    EXPECT_EQ(cluster_.node(slow_).machine().pieces(), cluster_.node(leader_).machine().pieces());
+    return snapshots_.size();
+  }
+
+  TestCluster cluster_{3, small_log()};
+  std::uint32_t leader_ = 0;
+  std::uint32_t slow_ = 0;
+  std::set<Index> snapshots_;
+};
 
 }  // namespace
 
@@ -176,6 +221,71 @@ TEST(Snapshots, OneThatTheLogHasOvertakenKeepsNoOtherFromBeingCut) {
   const std::vector<Entry> entries(100, Entry{Term{1}, Nothing{}});
   cluster.tell(1, 2, AppendEntries{Term{1}, 0, {}, entries, 100, 0});
   EXPECT_GT(cluster.node(1).log().base_index(), 10U);
+}
+
+TEST(Snapshots, ACoreCopiedInTheMiddleOfOneIsIndependent) {
+  auto original = std::make_unique<TestCluster>(1, small_log());
+  original->elect();
+  put_many(*original, 7);
+  original->hold_disk(1);
+  original->put(1, "a", std::string(2'000, 'x'));  // makes a snapshot due
+  for (int i = 0; i < 4; ++i) original->sync(1);
+  const std::vector<Piece> expected = original->node(1).machine().pieces();
+  ASSERT_LT(original->node(1).log().base_index(), original->node(1).last_applied());
+  const auto finish = [](TestCluster& cluster, const std::string& deleted) {
+    cluster.ask(1, ClientRequest{kv::Delete{deleted, {}}});
+    for (int i = 0; i < 20; ++i) cluster.sync(1);
+    cluster.start(1);  // loads the snapshot, and applies no entry yet
+    return cluster.node(1).machine().pieces();
+  };
+  TestCluster copy = *original;
+  EXPECT_EQ(finish(*original, "k5"), expected);
+  original.reset();
+  EXPECT_EQ(finish(copy, "k6"), expected);
+}
+
+TEST(Snapshots, ALongLogIsFreedInBatches) {
+  TestCluster cluster(3, small_log());
+  const std::vector<Entry> entries(15'000, Entry{Term{1}, Nothing{}});
+  cluster.tell(1, 2, AppendEntries{Term{1}, 0, {}, entries, 15'000, 0});
+  EXPECT_EQ(cluster.node(1).log().base_index(), 10'000U);
+  cluster.time_out(1);
+  EXPECT_EQ(cluster.node(1).log().base_index(), 15'000U);
+}
+
+TEST_F(SnapshotTransfer, TheLeaderKeepsTheLogUntilTheFollowerHasIt) {
+  const Index index = cluster_.node(leader_).last_applied();
+  write(80);
+  EXPECT_EQ(cluster_.node(leader_).log().base_index(), index);
+  EXPECT_EQ(catch_up(), 1U);
+  EXPECT_GT(cluster_.node(leader_).log().base_index(), index);
+}
+
+TEST_F(SnapshotTransfer, TheKeptLogIsBounded) {
+  write(150);
+  EXPECT_EQ(catch_up(), 2U);
+}
+
+TEST_F(SnapshotTransfer, StartsAgainIfTheFollowerRestarts) {
+  write(1);
+  cluster_.start(slow_);
+  EXPECT_EQ(catch_up(), 2U);
+}
+
+TEST_F(SnapshotTransfer, StartsAgainAfterALongSilence) {
+  cluster_.cut(slow_);
+  put_many(cluster_, 1);
+  cluster_.run(milliseconds(4'000));
+  cluster_.mend(slow_);
+  cluster_.time_out(leader_);
+  EXPECT_EQ(catch_up(), 2U);
+}
+
+TEST_F(SnapshotTransfer, ADuplicateAcknowledgmentSendsNothing) {
+  const InstallSnapshot chunk = cluster_.under_way<InstallSnapshot>(slow_).at(0);
+  cluster_.tell(leader_, slow_,
+                SnapshotReceived{chunk.term, chunk.last_included_index, chunk.offset});
+  EXPECT_EQ(cluster_.under_way<InstallSnapshot>(slow_).size(), 1U);
 }
 
 // ---- Sessions (6.3 of the dissertation) ---------------------------------------------------------

@@ -370,7 +370,8 @@ void add_work(CLI::App& app, Asked& asked) {
   add_book(app, asked);
 
   CLI::App* bench_command = app.add_subcommand("bench", "run a benchmark");
-  bench_command->add_option("part", asked.name, "net, queue, store, chat, consensus, disk or wire")
+  bench_command
+      ->add_option("part", asked.name, "net, queue, store, chat, consensus, growth, disk or wire")
       ->required();
   bench_command->footer(
       "Other flags go to the benchmark. queue takes --producers-and-workers 1,4,32, --batch "

@@ -18,6 +18,7 @@ spec:
       containers:
         - name: main
           image: lab-chat
+          resources: {requests: {memory: 1536Mi}}
           command:
             - node
             - --id=$(ORDINAL)
@@ -50,6 +51,7 @@ spec:
       containers:
         - name: main
           image: lab-chat
+          resources: {requests: {memory: 1536Mi}}
           command:
             - node
             - --id=$(ORDINAL)

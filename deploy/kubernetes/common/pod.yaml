@@ -15,7 +15,7 @@ spec:
         - name: main
           imagePullPolicy: Never # the images are built locally, not published
           resources:
-            requests: {cpu: 50m, memory: 64Mi}
+            requests: {cpu: 50m}
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true

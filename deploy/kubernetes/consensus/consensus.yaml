@@ -18,6 +18,7 @@ spec:
       containers:
         - name: main
           image: lab-consensus
+          resources: {requests: {memory: 384Mi}}
           command:
             - node
             - --id=$(ORDINAL)

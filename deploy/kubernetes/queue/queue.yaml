@@ -17,6 +17,7 @@ spec:
       containers:
         - name: main
           image: lab-queue
+          resources: {requests: {memory: 384Mi}}
           command:
             - broker
             - --listen=0.0.0.0
@@ -53,6 +54,7 @@ spec:
       containers:
         - name: main
           image: lab-queue
+          resources: {requests: {memory: 64Mi}}
           command:
             - producer
             - --server=queue:4100
@@ -72,6 +74,7 @@ spec:
       containers:
         - name: main
           image: lab-queue
+          resources: {requests: {memory: 64Mi}}
           command:
             - worker
             - --server=queue:4100

@@ -18,6 +18,7 @@ spec:
       containers:
         - name: main
           image: lab-store
+          resources: {requests: {memory: 640Mi}}
           command:
             - node
             - --id=$(ORDINAL)

@@ -292,6 +292,7 @@ class Broker:
     def write(self, number: int, records: list[Change]) -> None:
         """Appends the records to the log, all or none. `number` is one more than that of the previous write."""
         self._host.write(number, [self._host.encode(record) for record in records])
+        self._host.count(records)
 
     def now(self) -> float:
         """The monotonic clock. It never jumps, but means nothing to another process or after a restart."""
@@ -420,6 +421,48 @@ def _decode_field(name: str, wire: Json) -> object:
     return int(wire[name]) / MS if name in _TIMES else wire[name]
 
 
+_COUNTS = ("pending", "delayed", "processing", "completed", "failed", "dropped", "waiting", "oldest_ms")
+_STATE_AFTER = {TaskEnqueued: "pending", TaskReturned: "pending", TaskRetried: "pending", TaskLeased: "processing",
+                LeaseExtended: "processing", TaskFailed: "failed", TaskCompleted: "completed", TaskDropped: "dropped"}
+
+
+class _Counts:
+    """The numbers for the dashboard and the metrics, derived from the records that a Broker logs."""
+
+    def __init__(self) -> None:
+        self.queues: dict[str, dict[str, int]] = {}
+        self.tasks: dict[int, tuple[dict[str, int], str, float]] = {}  # its queue's counts, its state, when it is due
+        self.scanned_at = 0.0
+
+    def add(self, record: Change, now: float) -> None:
+        if isinstance(record, TaskEnqueued):
+            counts = self.queues.setdefault(record.queue, dict.fromkeys(_COUNTS, 0))
+        elif record.task in self.tasks:
+            counts, state, _ = self.tasks.pop(record.task)
+            counts[state] -= 1
+        else:
+            return
+        state = _STATE_AFTER[type(record)]
+        counts[state] += 1
+        due = record.at + record.delay_ms if isinstance(record, TaskEnqueued | TaskReturned) else now
+        counts["delayed"] = min(counts["delayed"] + (due > now), counts["pending"])  # an estimate until the next scan
+        if state not in ("completed", "dropped"):
+            self.tasks[record.task] = counts, state, due
+
+    def infos(self, now: float) -> list[Json]:
+        if abs(now - self.scanned_at) >= 1000:  # the host asks after every event, which is too often for a scan
+            self.scanned_at = now
+            for counts in self.queues.values():
+                counts.update(delayed=0, oldest_ms=0)
+            for counts, state, due in self.tasks.values():
+                if state == "pending":
+                    counts["delayed"] += due > now
+                    counts["oldest_ms"] = max(counts["oldest_ms"], int(now - due))
+        settings = {"max_length": 0, "max_attempts": 0, "dead_letters_to": ""}
+        return [{"queue": queue, "settings": settings, "counts": {name: str(counts[name]) for name in counts}}
+                for queue, counts in sorted(self.queues.items())]
+
+
 class _Adapter(Core):
     """Runs a Broker as a Core."""
 
@@ -430,6 +473,7 @@ class _Adapter(Core):
         self.gone: set[Caller] = set()
         self.made_up_tokens = 0
         self.returned: tuple[Result, str] | None = None  # in this step, and by which handler
+        self.counts = _Counts()
 
     def step(self, event: Json) -> None:
         self.returned = None
@@ -452,7 +496,15 @@ class _Adapter(Core):
         self.broker.config = _decode(Config, self.config)
         self.broker_class.__init__(self.broker)
         records = [_decode(_KINDS[one["type"]], one) for write in recovered["log"] for one in write["records"]]
+        self.count(records)
         self.broker.on_start(Saved(records, int(recovered["last_control"])))
+
+    def count(self, records: list[Change]) -> None:
+        for record in records:
+            self.counts.add(record, self.wall / MS)
+
+    def queue_infos(self) -> list[Json]:
+        return self.counts.infos(self.wall / MS)
 
     def reply_to(self, caller: Caller, result: Result) -> None:
         if caller not in self.gone:

@@ -314,10 +314,57 @@ function encode(item: object): Json {
   return wire;
 }
 
+const ZEROS = { pending: 0, delayed: 0, processing: 0, completed: 0, failed: 0, dropped: 0, waiting: 0, oldest_ms: 0 };
+const STATE_AFTER = {
+  task_enqueued: "pending", task_returned: "pending", task_retried: "pending", task_leased: "processing",
+  lease_extended: "processing", task_failed: "failed", task_completed: "completed", task_dropped: "dropped",
+} as const;
+
+/** The numbers for the dashboard and the metrics, derived from the records that a Broker logs. */
+class Counts {
+  readonly #queues = new Map<string, typeof ZEROS>();
+  readonly #tasks = new Map<number, { counts: typeof ZEROS; state: keyof typeof ZEROS; due: number }>();
+  #scannedAt = 0;
+
+  add(record: Change, now: number): void {
+    const isNew = record.type === "task_enqueued";
+    if (isNew && !this.#queues.has(record.queue)) this.#queues.set(record.queue, { ...ZEROS });
+    const before = this.#tasks.get(record.task);
+    const counts = isNew ? this.#queues.get(record.queue) : before?.counts;
+    if (!counts) return;
+    if (before) before.counts[before.state]--;
+    const state = STATE_AFTER[record.type];
+    counts[state]++;
+    const due = "delayMs" in record ? record.at + record.delayMs : now;
+    counts.delayed = Math.min(counts.delayed + Number(due > now), counts.pending); // an estimate until the next scan
+    if (state === "completed" || state === "dropped") this.#tasks.delete(record.task);
+    else this.#tasks.set(record.task, { counts, state, due });
+  }
+
+  infos(now: number): Json[] {
+    // The host asks after every event, which is too often for a scan.
+    if (Math.abs(now - this.#scannedAt) >= 1000) {
+      this.#scannedAt = now;
+      for (const counts of this.#queues.values()) counts.delayed = counts.oldest_ms = 0;
+      for (const { counts, state, due } of this.#tasks.values()) {
+        if (state !== "pending") continue;
+        if (due > now) counts.delayed++;
+        counts.oldest_ms = Math.max(counts.oldest_ms, Math.floor(now - due));
+      }
+    }
+    return [...this.#queues].sort(([a], [b]) => (a < b ? -1 : 1)).map(([queue, counts]) => ({
+      queue,
+      settings: { max_length: 0, max_attempts: 0, dead_letters_to: "" },
+      counts: Object.fromEntries(Object.entries(counts).map(([name, count]) => [name, String(count)])),
+    }));
+  }
+}
+
 /** Runs a Broker as a Core. */
 class Adapter extends Core {
   readonly #BrokerClass: typeof Broker;
   readonly #waiting = new Map<Caller, boolean>(); // whether its client is still connected
+  readonly #counts = new Counts();
   #broker?: Broker;
   #madeUpTokens = 0;
   returned?: { result: Result; handler: string }; // in this step
@@ -331,6 +378,7 @@ class Adapter extends Core {
     this.returned = undefined;
     if (event.type === "start") {
       const records = event.recovered.log.flatMap((write) => write.records.map(decode)) as Change[];
+      for (const record of records) this.#counts.add(record, this.wall / MS);
       this.#broker = new this.#BrokerClass(this);
       this.#broker.onStart({ records, lastWrite: Number(event.recovered.last_control) });
     } else if (event.type === "request" && camelCase(`on_${event.command.type}`) in Broker.prototype) {
@@ -370,6 +418,11 @@ class Adapter extends Core {
   writeChanges(number: number, records: Change[]): void {
     const complete = records.map((record) => (record.type === "task_enqueued" ? { ...record, hops: 0 } : record));
     this.write(number, complete.map(encode) as LogRecord[]);
+    for (const record of records) this.#counts.add(record, this.wall / MS);
+  }
+
+  queueInfos(): Json[] {
+    return this.#counts.infos(this.wall / MS);
   }
 
   settings = (): [Broker["config"], number] => [decode(this.config) as Broker["config"], Number(this.incarnation)];

@@ -16,10 +16,10 @@ SCHEMA = ROOT / "src/reference/any-language.schema.json"
 TESTS_PYTHON = Path(os.environ.get("LAB_TESTS_PYTHON", ROOT / ".lab/tests/bin/python"))
 
 
-def core(language: str) -> str:
+def core(language: str, folder: Path = EXAMPLE) -> str:
     if language == "Python":
-        return f"'{sys.executable}' -B '{EXAMPLE}/queue.py'"
-    return f"'{find_node()}' '{EXAMPLE}/queue.ts'"
+        return f"'{sys.executable}' -B '{folder}/queue.py'"
+    return f"'{find_node()}' '{folder}/queue.ts'"
 
 
 class AnyLanguage(RealTest):
@@ -57,6 +57,25 @@ class AnyLanguage(RealTest):
                 wait_for(lambda: self.shown(broker).get("completed") == count, "all tasks")
                 self.assertEqual(worker.stop(), 0, worker.lines)
                 self.assertEqual(broker.stop(), 0, broker.lines)
+
+    def test_a_core_with_a_log_reports_its_counts_also_after_a_restart(self):
+        expected = {"pending": 3, "delayed": 1, "processing": 1, "completed": 1, "failed": 1, "dropped": 1}
+        tasks = [{"payload": 0, "max_attempts": 1}] * 6 + [{"payload": 0, "delay_ms": 3_600_000}]
+        lease = {"worker": "ann", "max": 5, "visibility_ms": 3_600_000}
+        for language in ("Python", "TypeScript"):
+            flags = ("--core", core(language, EXAMPLE / "stages/4-log"), "--data-dir", self.folder / language)
+            broker = self.broker(*flags)
+            broker.ask_json("POST", "/queues/demo/tasks", {"tasks": tasks})
+            leased = broker.ask_json("POST", "/queues/demo/leases", lease)["tasks"]
+            for task, verb in zip(leased, ("ack", "nack", "nack", "nack")):
+                broker.ask_json("POST", f"/queues/demo/tasks/{task['id']}/{verb}", {"lease": task["lease"]})
+            broker.ask_json("POST", "/queues/demo/dead/2/retry")
+            broker.ask_json("DELETE", "/queues/demo/dead/3")
+            self.assertLessEqual(expected.items(), self.shown(broker).items())
+            self.assertEqual(broker.stop(), 0, broker.lines)
+            recovered = self.shown(self.broker(*flags))
+            self.assertLessEqual(expected.items(), recovered.items())
+            self.assertGreater(recovered["oldest_ms"], 0)
 
     def shown(self, broker) -> dict:
         """What the live page shows of the first queue."""

@@ -26,6 +26,7 @@ class Task:
 class Queue(q.Broker):
     def __init__(self) -> None:
         self.tasks: dict[int, Task] = {}  # the oldest first
+        self.ids: dict[str, set[int]] = {"pending": set(), "processing": set(), "failed": set()}  # by state
         self.last_task = self.last_lease = 0
         self.records: list[q.Change] = []  # the changes of this request
         self.last_write = self.persisted = 0
@@ -113,8 +114,8 @@ class Queue(q.Broker):
 
     def end_leases(self) -> None:
         now = self.now()
-        for id, task in self.tasks.items():
-            if task.state == "processing" and task.until <= now:
+        for id in sorted(self.ids["processing"]):
+            if self.tasks[id].until <= now:
                 self.give_back(id, "expired")
 
     def give_back(self, id: int, reason: str) -> None:
@@ -133,8 +134,9 @@ class Queue(q.Broker):
         return self.random(pause // 2, pause)
 
     def on_list_dead(self, command: q.ListDead) -> Result:
+        failed = {id: self.tasks[id] for id in sorted(self.ids["failed"])}
         dead = [q.DeadLetter(id, task.queue, task.payload, task.attempts, task.max_attempts, task.enqueued_at)
-                for id, task in self.tasks.items() if self.is_dead(command.queue, id) and id > command.after]
+                for id, task in failed.items() if self.is_dead(command.queue, id) and id > command.after]
         return q.DeadLetters(dead[: command.max], more=len(dead) > command.max)
 
     def on_retry_dead(self, command: q.RetryDead) -> Result:
@@ -165,6 +167,7 @@ class Queue(q.Broker):
             self.tasks[record.task] = Task(record.queue, record.payload, record.at, record.max_attempts)
             self.last_task = record.task
         task = self.tasks[record.task]
+        self.ids[task.state].discard(record.task)
         match record:
             case q.TaskEnqueued() | q.TaskReturned():
                 task.state, task.until = "pending", self.end_of(record.at, record.delay_ms)
@@ -179,6 +182,8 @@ class Queue(q.Broker):
                 task.state, task.attempts, task.until = "pending", 0, 0
             case q.TaskCompleted() | q.TaskDropped():
                 del self.tasks[record.task]
+                return
+        self.ids[task.state].add(record.task)
 
     def end_of(self, since: float, ms: int) -> float:
         """When a period ends, by now(). Only the wall clock survives a restart, and it may have

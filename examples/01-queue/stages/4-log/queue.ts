@@ -19,6 +19,7 @@ type Task = {
 
 class Queue extends Broker {
   private tasks = new Map<number, Task>(); // the oldest first
+  private ids = { pending: new Set<number>(), processing: new Set<number>(), failed: new Set<number>() };
   private lastTask = 0;
   private lastLease = 0;
   private records: q.Change[] = []; // the changes of this request
@@ -110,8 +111,8 @@ class Queue extends Broker {
   }
 
   private endLeases(): void {
-    for (const [id, task] of this.tasks) {
-      if (task.state === "processing" && task.until <= this.now()) this.giveBack(id, "expired");
+    for (const [id, task] of this.tasksIn("processing")) {
+      if (task.until <= this.now()) this.giveBack(id, "expired");
     }
   }
 
@@ -131,7 +132,7 @@ class Queue extends Broker {
   }
 
   onListDead({ queue, after, max }: q.ListDead): Result {
-    const dead = [...this.tasks]
+    const dead = this.tasksIn("failed")
       .filter(([id]) => this.isDead(queue, id) && id > after)
       .map(([id, { payload, attempts, maxAttempts, enqueuedAt }]) => (
         { task: id, queue, payload, attempts, maxAttempts, enqueuedAt }));
@@ -155,6 +156,10 @@ class Queue extends Broker {
     return task?.queue === queue && task.state === "failed";
   }
 
+  private tasksIn(state: Task["state"]): [number, Task][] {
+    return [...this.ids[state]].sort((a, b) => a - b).map((id) => [id, this.task(id)]);
+  }
+
   // For an ID that is known to exist.
   private task(id: number): Task {
     return this.tasks.get(id) as Task;
@@ -170,6 +175,7 @@ class Queue extends Broker {
   // The only function that modifies tasks, both now and during recovery.
   private apply(record: q.Change): void {
     const update = (fields: Partial<Task>) => Object.assign(this.task(record.task), fields);
+    for (const ids of Object.values(this.ids)) ids.delete(record.task);
     switch (record.type) {
       case "task_enqueued":
         this.lastTask = record.task;
@@ -196,7 +202,9 @@ class Queue extends Broker {
       case "task_completed":
       case "task_dropped":
         this.tasks.delete(record.task);
+        return;
     }
+    this.ids[this.task(record.task).state].add(record.task);
   }
 
   // When a period ends, by now(). Only the wall clock survives a restart, and it may have jumped,

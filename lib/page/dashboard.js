@@ -1,15 +1,15 @@
 // What the dashboards of the store and of Raft share: polling every node, the map of the cluster, and the form.
 import './cluster.js';
 import './events.js';
-import { byId, get, poll, sharedOrigins, showExperiments, showHeadline, startFrame } from './frame.js';
+import { byId, get, isTimeout, poll, sharedOrigins, showExperiments, showHeadline, startFrame } from './frame.js';
 import { headlineOf } from './headline.js';
 import { inRing } from './layout.js';
-import { keep, make, setText } from './part.js';
+import { keep, make, setAttribute, setText } from './part.js';
 import { ROLE_TONES } from './replicas.js';
 import { extendHistory, timelineOf } from './timeline.js';
 
 /** @import { Link, Member, Table } from './cluster.js' */
-/** @import { Experiment } from './frame.js' */
+/** @import { Experiment, Headline } from './frame.js' */
 /** @import { Consequences } from './headline.js' */
 /** @import { Part } from './part.js' */
 /** @import { NodeEvent } from './timeline.js' */
@@ -36,7 +36,10 @@ import { extendHistory, timelineOf } from './timeline.js';
  * @property {string} title
  * @property {R} [report] the latest, unless this page has never reached the node
  * @property {boolean} isLive whether it responded to the latest poll
+ * @property {boolean} [isLate] whether that poll timed out
  */
+
+/** @typedef {{title: string, text: string, fault: 'kill' | 'pause'}} LeaderExperiment */
 
 /**
  * @template {Report} R
@@ -45,13 +48,13 @@ import { extendHistory, timelineOf } from './timeline.js';
  * @property {(get: (path: string) => Promise<Response>, previous?: R) => Promise<R>} read
  * @property {(nodes: Node<R>[]) => Table} show
  * @property {Consequences} consequences
- * @property {(leader: string, lost: string) => Experiment[]} experiments `lost` is the leader to bring back
+ * @property {(Experiment | LeaderExperiment)[]} experiments
  * @property {(button: string, form: FormData) => {method: string, query: string}} request
  */
 
 /**
  * @template {Report} R
- * @typedef {Map<string, {report?: R, isLive: boolean, history: NodeEvent[]}>} Sources by the base of their URLs
+ * @typedef {Map<string, {report?: R, isLive: boolean, isLate: boolean, history: NodeEvent[]}>} Sources by base URL
  */
 
 const PERIOD_MS = 500;
@@ -67,12 +70,14 @@ const OWN = '';
  * @returns {Member[]}
  */
 function membersOf(nodes, live, seesAll) {
-  return nodes.map(({ id, title, report, isLive }, index) => {
+  return nodes.map(({ id, title, report, isLive, isLate }, index) => {
     const member = { id: title, title, place: inRing(index, nodes.length), timer: 1 };
     if (report && isLive) return { ...member, role: report.role, note: report.note, tone: ROLE_TONES[report.role] };
-    if (report || seesAll) return { ...member, fault: 'not responding' };
     const opinions = live.map(({ reaches }) => reaches.get(id));
-    if (opinions.includes(false) && !opinions.includes(true)) return { ...member, fault: 'unreachable' };
+    const isUnreachable = opinions.includes(false) && !opinions.includes(true);
+    if (isLate && !isUnreachable) return { ...member, note: 'slow to report', timer: 0 };
+    if (report || seesAll) return { ...member, fault: 'not responding' };
+    if (isUnreachable) return { ...member, fault: 'unreachable' };
     if (live.some(({ leader }) => leader === id)) return { ...member, role: 'leader', tone: 'accent' };
     return { ...member, note: opinions.includes(true) ? 'reachable' : 'no report', timer: 0 };
   });
@@ -99,12 +104,13 @@ function linksOf(nodes) {
   );
 }
 
-/** @type {(response: Response, key: string) => Promise<string>} */
+/** @type {(response: Response, key: string) => Promise<Headline>} */
 async function outcomeOf(response, key) {
   const version = response.headers.get('ETag')?.replaceAll('"', '');
-  if (response.status === 204) return `Done: ${key} has version ${version}.`;
-  if (response.status === 200) return `${key} is “${await response.text()}”, version ${version}.`;
-  return (await response.json()).detail;
+  if (response.status === 204) return { mood: 'good', text: `Done: ${key} has version ${version}.` };
+  if (response.ok) return { mood: 'good', text: `${key} is “${await response.text()}”, version ${version}.` };
+  // A missing key and a write whose outcome is unknown are not refusals.
+  return { mood: [404, 504].includes(response.status) ? 'warning' : 'bad', text: (await response.json()).detail };
 }
 
 /** @param {Dashboard<Report>['request']} request */
@@ -117,15 +123,33 @@ function handleForm(request) {
     const { method, query } = request(/** @type {HTMLButtonElement} */ (event.submitter).value, fields);
     const url = `${fields.get('node') ?? OWN}kv/${encodeURIComponent(key)}${query}`;
     const body = method === 'PUT' ? String(fields.get('value')) : undefined;
-    byId('result').textContent = 'Waiting for the response…';
-    byId('result').textContent = await fetch(url, { method, body, signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS) })
+    const advice = method === 'GET' ? '. Try another node' : ', so the change may or may not have been made';
+    showResult({ text: 'Waiting for the response…' });
+    await fetch(url, { method, body, signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS) })
       .then((response) => outcomeOf(response, key))
-      .catch(() =>
-        method === 'GET'
-          ? 'No response. Try another node.'
-          : 'No response, so the change may or may not have been made.',
-      );
+      .then(showResult, () => showResult({ mood: 'warning', text: `No response${advice}.` }));
   });
+}
+
+/** @param {Partial<Headline>} result */
+function showResult({ mood, text = '' }) {
+  setAttribute(byId('result'), 'mood', mood);
+  byId('result').textContent = text;
+}
+
+/**
+ * While a former leader has the experiment's fault, only the command that undoes the fault is left.
+ * @type {(experiment: LeaderExperiment, nodes: Node<Report>[], live: Report[]) => Experiment}
+ */
+function aimAtLeader({ title, text, fault }, nodes, live) {
+  const undo = fault === 'kill' ? 'restart' : 'resume';
+  const affected = nodes.filter(({ isLive, isLate }) => !isLive && isLate === (fault === 'pause'));
+  const lost = affected.find(({ id, report }) => report?.role === 'leader' && !live.some((one) => one.leader === id));
+  if (lost) return { title, text: `${text} The old leader is ${lost.title}.`, steps: [[undo, lost.title]] };
+  const newest = live.toSorted((a, b) => b.term - a.term).find((report) => report.leader);
+  const leader = nodes.find(({ id }) => id === newest?.leader)?.title;
+  if (leader) return { title, text, steps: [[fault, leader], [undo, leader]] };
+  return { title, text: `${text} The commands appear when there is a leader.`, steps: [] };
 }
 
 /**
@@ -138,10 +162,12 @@ function draw({ prefix, show, consequences, experiments }, sources) {
   const live = known.filter(({ isLive }) => isLive).map(({ report }) => report);
   const reports = live.length > 0 ? live : known.map(({ report }) => report);
   const ids = [...new Set(reports.flatMap(({ id, members }) => [id, ...members]))].sort((a, b) => a - b);
+  const isLate = [...sources.values()].some((source) => source.isLate && !source.report); // its ID is unknown
   const nodes = ids.map((id) => ({
     id,
     title: prefix + id,
     isLive: false,
+    isLate,
     ...known.find((one) => one.report.id === id),
   }));
   const links = linksOf(nodes);
@@ -158,10 +184,7 @@ function draw({ prefix, show, consequences, experiments }, sources) {
     !seesAll && 'This page cannot poll every node.',
   ];
   showHeadline({ ...headline, detail: details.filter(Boolean).join(' ') });
-  const leader = prefix + (live.toSorted((a, b) => b.term - a.term).find((one) => one.leader)?.leader ?? ids[0] ?? 1);
-  const lost = known.filter(({ isLive, report }) => !isLive && report.role === 'leader').map(({ report }) => report);
-  const [latest] = lost.sort((a, b) => b.term - a.term);
-  showExperiments(experiments(leader, latest ? prefix + latest.id : leader));
+  showExperiments(experiments.map((one) => ('fault' in one ? aimAtLeader(one, nodes, live) : one)));
 
   const choices = known.toSorted((a, b) => a.report.id - b.report.id);
   const makeOption = (/** @type {{base: string}} */ { base }) =>
@@ -198,10 +221,14 @@ export async function runDashboard(dashboard) {
   for (const base of bases) {
     poll(PERIOD_MS, async () => {
       const { report: previous, history = [] } = sources.get(base) ?? {};
-      const report = await read(base, previous).catch(() => undefined);
+      const { report, isLate } = await read(base, previous).then(
+        (latest) => ({ report: latest, isLate: false }),
+        (error) => ({ report: undefined, isLate: isTimeout(error) }),
+      );
       sources.set(base, {
         report: report ?? previous,
         isLive: report !== undefined,
+        isLate,
         history: extendHistory(history, report?.events ?? [], previous?.events ?? []),
       });
       if (sources.size === bases.length) draw(dashboard, sources);

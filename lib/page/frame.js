@@ -25,6 +25,9 @@ const PAGES = [
 
 export const byId = (/** @type {string} */ id) => /** @type {HTMLElement} */ (document.getElementById(id));
 export const get = (/** @type {string} */ url) => fetch(url, { signal: AbortSignal.timeout(POLL_TIMEOUT_MS) });
+/** A timeout, unlike a refused connection, does not show that a server is down. */
+export const isTimeout = (/** @type {unknown} */ error) =>
+  error instanceof DOMException && ['TimeoutError', 'AbortError'].includes(error.name);
 const sleep = (/** @type {number} */ ms) => new Promise((resolve) => setTimeout(resolve, ms));
 
 /**

@@ -48,31 +48,42 @@ function withLeader({ id, title, report }, nodes, words) {
  */
 export function headlineOf(nodes, seesAll, words) {
   const live = /** @type {LiveNode[]} */ (nodes.filter(({ isLive }) => isLive));
+  const late = nodes.filter(({ isLate }) => isLate);
+  /** @type {Headline} */
+  const unknown = {
+    mood: 'warning',
+    text: `${subjectOf(titlesOf(late))} not responding in time, so this page cannot tell whether writes work.`,
+    detail: 'A slow node and a frozen node look the same from here.',
+  };
   if (live.length === 0) {
+    if (late.length > 0) return unknown;
     const text = seesAll ? 'No node responds, so all requests fail.' : "This page's node is not responding.";
     return { mood: 'bad', text, detail: 'The page shows the last reports, and keeps retrying.' };
   }
   const [{ title, report }] = live.sort((a, b) => b.report.term - a.report.term);
   /** @type {(cause: string) => Headline} */
-  const refused = (cause) => ({
+  const failing = (cause) => ({
     mood: 'bad',
-    text: `${cause}, so ${words.needsMajority} are refused${seesAll ? '' : ' here'}.`,
+    text: `${cause}, so ${words.needsMajority} cannot succeed${seesAll ? '' : ' here'}.`,
     detail: words.withoutMajority,
   });
   const count = live.filter(({ id }) => report.voters.includes(id)).length;
-  if (seesAll && 2 * count <= report.voters.length && report.voters.length > 0) {
-    return refused(`No majority: only ${count} of ${report.voters.length} nodes respond${count === 1 ? 's' : ''}`);
+  // A timeout may be this page's problem, so it counts against a node only if no other node reaches that node.
+  const slow = late.filter(({ id }) => live.some((node) => node.report.reaches.get(id)));
+  if (seesAll && slow.length === 0 && 2 * count <= report.voters.length && report.voters.length > 0) {
+    return failing(`No majority: only ${count} of ${report.voters.length} nodes respond${count === 1 ? 's' : ''}`);
   }
   const leaders = live.filter((node) => node.report.role === 'leader' && node.report.hasMajority);
   if (leaders.length > 1 && leaders[0].report.term === leaders[1].report.term) {
     return { mood: 'bad', text: `${subjectOf(titlesOf(leaders))} leading at the same time, so their data can differ.` };
   }
   if (leaders.length > 0) return withLeader(leaders[0], nodes, words);
+  if (slow.length > 0) return unknown;
   if (seesAll) {
     const detail = `An election is in progress, or the nodes cannot reach each other. ${words.withoutMajority}`;
     return { mood: 'bad', text: 'No leader with a majority responds, so writes can fail.', detail };
   }
-  if (report.role === 'leader') return refused(`${title} cannot reach a majority`);
+  if (report.role === 'leader') return failing(`${title} cannot reach a majority`);
   const leader = nodes.find(({ id }) => id === report.leader);
   if (!leader) return { mood: 'bad', text: `${title} cannot reach a leader, so it refuses writes.` };
   return { mood: 'good', text: `${title} follows ${leader.title}.` };

@@ -97,7 +97,8 @@ export class Table extends Part {
     };
     name(false);
     let pressed = -Infinity;
-    button.onclick = () => {
+    button.onclick = ({ detail: clicks }) => {
+      if (clicks > 1) return; // a busy page may handle the two halves of a double click far apart
       const since = performance.now() - pressed;
       if (!action.twice || (since >= SURE_AFTER_MS && since < SURE_MS)) return press(true);
       if (since < SURE_AFTER_MS) return;

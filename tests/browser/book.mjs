@@ -65,6 +65,8 @@ export async function openAt(origin, stop) {
       page.seen = watch(page, at);
       return page;
     },
+    /** An open dashboard keeps polling, which slows down the tests that follow. */
+    closePages: () => Promise.all(browser.contexts().map((context) => context.close())),
     async close() {
       await browser.close();
       await stop();

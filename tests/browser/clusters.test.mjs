@@ -1,6 +1,6 @@
 // The live pages of the store and of the Raft cluster, each with three real nodes behind it.
 import assert from 'node:assert/strict';
-import { after, before, describe, test } from 'node:test';
+import { after, afterEach, before, describe, test } from 'node:test';
 
 import { inaccessible, openAt, shot, tabTo, trouble, wider } from './book.mjs';
 import { threeNodes } from './nodes.mjs';
@@ -35,6 +35,7 @@ for (const { system, program, key } of SYSTEMS) {
       browser = await openAt(nodes.originOf(0), nodes.stopAll);
       await nodes.startAll();
     });
+    afterEach(() => browser.closePages());
     after(() => browser.close());
 
     test('a value is written by keyboard at one node, and read as text at another', async () => {
@@ -59,6 +60,19 @@ for (const { system, program, key } of SYSTEMS) {
           await page.close();
         }
       }
+    });
+
+    test('polls that time out are not reported as a lost majority', async () => {
+      const page = await visit(0);
+      const leader = Number((await leaderOn(page).locator('.lab-title').textContent()).match(/\d/)[0]) - 1;
+      const stall = (offset) => page.route(`${nodes.originOf((leader + offset) % 3)}/**`, () => {});
+      await Promise.all([stall(1), stall(2)]);
+      await page.locator('.lab-member', { hasText: 'slow to report' }).nth(1).waitFor();
+      await page.getByText('All 3 nodes respond').waitFor();
+      await stall(0);
+      await page.getByText(/-1, .*-3 are not responding in time, so this page cannot tell/).waitFor();
+      await page.unroute(`${nodes.originOf((leader + 1) % 3)}/**`);
+      await page.getByText(/^\S+ and \S+ are not responding in time/).waitFor();
     });
 
     test('when the leader dies, its own page shows the next one and can still write', async () => {

@@ -13,7 +13,9 @@ const card = (page, title) => page.locator('#experiments li', { has: page.getByR
 
 /** Runs an experiment's first command, then `observe`, then the command that undoes the first. */
 async function experiment(lab, page, title, observe) {
-  const [fault, undo] = await card(page, title).locator('code').allTextContents();
+  const commands = card(page, title).locator('code');
+  await commands.nth(1).waitFor();
+  const [fault, undo] = await commands.allTextContents();
   await lab.run(fault);
   await observe();
   await lab.run(undo);
@@ -69,18 +71,17 @@ for (const language of ['C++', 'Python']) {
   test(`${language}: the queue processes photos, and survives a worker and its broker`, async (context) => {
     const lab = await openLab(context);
     const page = await lab.up('queue', language);
-    const hasCounts = language === 'C++';
     await headline(page, 'The broker is running, and 3 workers are taking tasks.');
     await press(page, 'Add a poison photo');
     await event(page, /poison\.jpg.*attempt 3 of 3/);
-    if (hasCounts) await page.getByRole('row', { name: /3 attempts.*poison\.jpg/ }).waitFor();
+    await page.getByRole('row', { name: /3 attempts( failed|.*nack).*poison\.jpg/ }).waitFor();
     await experiment(lab, page, 'Kill a worker', async () => {
       await headline(page, 'worker-1 is silent. The broker is running, and 2 workers are taking tasks.');
       await page.locator('lab-chart').getByText('worker-1 silent').waitFor();
       await press(page, 'Add 20 photos');
-      if (hasCounts) await page.locator('lab-chart').getByText(/pending: \d\d/).waitFor();
+      await page.locator('lab-chart').getByText(/pending: \d\d/).waitFor();
       await page.locator('[data-key=completed]').getByText(/^[a-z]+\d+\.jpg/).first().waitFor();
-      if (hasCounts) await page.locator('lab-chart').getByText(/completed: [1-3]/).waitFor();
+      await page.locator('lab-chart').getByText(/completed: [1-3]/).waitFor();
       await audit(page, 'queue');
     });
     await experiment(lab, page, 'Freeze a worker', () => event(page, /worker-2's lease on .* expired/));
@@ -89,7 +90,7 @@ for (const language of ['C++', 'Python']) {
       await page.locator('lab-chart').getByText('pending: no data').waitFor();
     });
     await headline(page, '3 workers are taking tasks');
-    await page.getByText(hasCounts ? '1 task is a dead letter' : 'This core reports no counts').waitFor();
+    await page.getByText('1 task is a dead letter').waitFor();
   });
 
   test(`${language}: the store replicates, fails over, and honors each consistency level`, async (context) => {
@@ -100,7 +101,7 @@ for (const language of ['C++', 'Python']) {
     await cells(page, 'lake.jpg', 3);
     await experiment(lab, page, 'Kill the leader', async () => {
       await headline(page, 'store-3 is not responding, but store-2 leads a majority');
-      await card(page, 'Kill the leader').getByText(/kill store-2.*restart store-3/).waitFor();
+      await card(page, 'Kill the leader').locator('code').first().getByText('./lab restart store-3').waitFor();
       await event(page, 'lost contact with store-3');
       await assertCausal(page, 'store-2', 0);
       await ask(page, { value: 'owl.jpg' }, 'Write', /^Done/);
@@ -110,11 +111,13 @@ for (const language of ['C++', 'Python']) {
     await headline(page, 'All 3 nodes respond, and store-3 leads.');
     await experiment(lab, page, 'Freeze one replica', async () => {
       await ask(page, { level: 'all', value: 'elk.jpg' }, 'Write', /may or may not/);
+      assert.equal(await page.locator('#result').getAttribute('mood'), 'warning');
       await cells(page, 'elk.jpg', 2);
     });
     await experiment(lab, page, 'Lose the majority', async () => {
-      await headline(page, 'No majority: only 1 of 3 nodes responds, so quorum reads and writes are refused.');
+      await headline(page, 'No majority: only 1 of 3 nodes responds, so quorum reads and writes cannot succeed.');
       await ask(page, { level: 'quorum' }, 'Read', /Too few replicas/);
+      assert.equal(await page.locator('#result').getAttribute('mood'), 'bad');
       await ask(page, { level: 'one' }, 'Read', /elk\.jpg/);
     });
     await lab.run('./lab isolate store-1');
@@ -152,7 +155,10 @@ for (const language of ['C++', 'Python']) {
     await message(pat, /#2, from history.*second/);
     await message(pat, /stored#3.*third/);
     await experiment(lab, pat, 'Freeze the other server', () => pat.getByText('Ann offline').waitFor());
-    await experiment(lab, pat, 'Kill the broker', () => type(pat, 'Your message', 'fourth'));
+    await experiment(lab, pat, 'Kill the broker', async () => {
+      await type(pat, 'Your message', 'fourth');
+      await headline(pat, 'new messages must wait');
+    });
     await message(ann, /#4.*fourth/);
     await press(ann, 'Leave');
     await ann.getByRole('button', { name: 'alps join' }).waitFor();
@@ -174,8 +180,10 @@ for (const language of ['C++', 'Python']) {
     }
     await ask(page, { node: 'node-1' }, 'Read', /10 MB/);
     await experiment(lab, page, 'Lose the majority', async () => {
-      await headline(page, 'No majority: only 2 of 5 nodes respond, so writes are refused.');
-      await ask(page, { value: '11 MB' }, 'Write', /Nothing was changed/);
+      await headline(page, 'No majority: only 2 of 5 nodes respond, so writes cannot succeed.');
+      // The Python leader does not step down without a majority, so a write to it times out.
+      const failure = language === 'C++' ? /Nothing was changed/ : /Nothing was changed|may or may not/;
+      await ask(page, { value: '11 MB' }, 'Write', failure);
       await ask(page, {}, 'Read locally (may be stale)', /10 MB/);
       await audit(page, 'raft');
     });
@@ -189,13 +197,14 @@ test('each page links to its chapter and to the systems that are running, and co
   const queue = await lab.up('queue');
   await queue.getByRole('link', { name: 'Queue' }).waitFor();
   assert.equal(await queue.getByRole('link', { name: /Book|chapter|Store/ }).count(), 0);
-  await lab.up('book');
+  await (await lab.up('book')).close();
   for (const [system, name] of [['store', 'Store'], ['chat', 'Chat'], ['consensus', 'Raft'], ['queue']]) {
     const page = name ? await lab.up(system) : queue;
     const url = page.url();
     await page.getByRole('link', { name: 'Read the chapter' }).click();
     await page.locator('.duration').waitFor();
     if (!name) break;
+    await page.close();
     const link = queue.getByRole('link', { name });
     assert.equal(await link.evaluate(({ href }) => href), url);
     await lab.run(`./lab down ${system}`);

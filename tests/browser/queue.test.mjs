@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { after, before, test } from 'node:test';
+import { after, afterEach, before, test } from 'node:test';
 
 import { inaccessible, openAt, shot, trouble, wider } from './book.mjs';
 
@@ -72,6 +72,7 @@ before(async () => {
   const port = await start(0);
   browser = await openAt(`http://127.0.0.1:${port}`, stop);
 });
+afterEach(() => browser.closePages());
 after(async () => {
   await browser.close();
 });
@@ -204,7 +205,7 @@ test('dead letters are retried and dropped without a mouse, and the focus is not
   assert.equal(await focused(), `Retry task ${ids[1]}`);
   await page.keyboard.press('Tab');
   await page.clock.install(); // from here on time passes only when the test says so
-  await page.clock.pauseAt(Date.now() + 1000);
+  await page.clock.pauseAt(Date.now() + 60_000);
   for (let i = 0; i < 30; ++i) await page.keyboard.down('Enter'); // held down: one press
   await page.clock.runFor(SURE_AFTER_MS);
   await page.keyboard.down('Enter');
@@ -221,7 +222,7 @@ test('dead letters are retried and dropped without a mouse, and the focus is not
 test('a double click drops nothing', async () => {
   const id = await makeDeadLetter('twice', 'a');
   const page = await visit();
-  await page.getByRole('button', { name: `Drop task ${id}` }).dblclick();
+  await page.getByRole('button', { name: `Drop task ${id}` }).dblclick({ delay: SURE_AFTER_MS });
   await page.getByRole('button', { name: `Really drop task ${id}?` }).waitFor();
   await page.waitForTimeout(SURE_AFTER_MS);
   assert.equal((await ask('GET', '/queues/twice')).failed, 1);
@@ -283,6 +284,7 @@ test('it can be read in light and dark, on a desk and on a phone', async () => {
     const page = await visit({ scheme, size });
     assert.deepEqual([...trouble(page), ...(await inaccessible(page)), ...(await wider(page))], [], name);
     await shot(page, `queue-${name}`);
+    await page.close();
   }
 });
 

@@ -3,8 +3,8 @@ import './page/chart.js';
 import './page/events.js';
 import './page/picture.js';
 import './page/table.js';
-import { byId, poll, showExperiments, showHeadline, startFrame } from './page/frame.js';
-import { keep, setText } from './page/part.js';
+import { byId, isTimeout, poll, showExperiments, showHeadline, startFrame } from './page/frame.js';
+import { keep, setAttribute, setText } from './page/part.js';
 import { chartOf, eventsOf, HISTORY_MS, headlineOf, pictureOf, queuesOf, ratesOf, sampleOf, tableOf } from './view.js';
 
 /** @import { Part } from './page/part.js' */
@@ -75,7 +75,9 @@ async function refresh() {
 
 /** @param {unknown} error */
 function showOutage(error) {
-  const silence = 'is not responding, so no task can be added or handed to a worker';
+  const silence = isTimeout(error)
+    ? 'is not responding to this page in time: it may be frozen, or only slow'
+    : 'is not responding, so no task can be added or handed to a worker';
   const age = lastHeard ? `The picture shows its last response, from ${lastHeard.toLocaleTimeString('en-GB')}. ` : '';
   const text = `The broker ${error instanceof Refused ? `reports: ${error.message.replace(/\.$/, '')}` : silence}.`;
   showHeadline({ mood: 'bad', text, detail: `${age}Retrying…` });
@@ -179,8 +181,8 @@ async function tryTo(what, doubt, done) {
     tell(done);
     return true;
   } catch (error) {
-    if (error instanceof Refused) tell(`The broker rejected that: ${error.message}.`);
-    else tell(`No response, so ${doubt}. Check the list.`);
+    if (error instanceof Refused) tell(`The broker rejected that: ${error.message}.`, 'bad');
+    else tell(`No response, so ${doubt}. Check the list.`, 'warning');
     return false;
   }
 }
@@ -188,8 +190,9 @@ async function tryTo(what, doubt, done) {
 /** @type {ReturnType<typeof setTimeout> | undefined} */
 let forget;
 
-/** @param {string} result */
-function tell(result) {
+/** @type {(result: string, mood?: 'warning' | 'bad') => void} */
+function tell(result, mood) {
+  setAttribute(byId('result'), 'mood', mood);
   byId('result').textContent = result;
   clearTimeout(forget);
   forget = setTimeout(() => (byId('result').textContent = ''), RESULT_STAYS_MS);

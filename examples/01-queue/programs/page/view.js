@@ -95,7 +95,7 @@ const count = (/** @type {number | undefined} */ number) => number?.toLocaleStri
  * @param {number | undefined} all
  * @param {number} shown
  */
-const more = (all = 0, shown) => (all > shown ? `and ${count(all - shown)} more` : undefined);
+const more = (all = 0, shown) => (shown > 0 && all > shown ? `and ${count(all - shown)} more` : undefined);
 
 /**
  * Those that the core tells of, and others from which workers want tasks.
@@ -278,7 +278,7 @@ function busyWorker(name, held, worker, state) {
   const rest = expires_at_ms - now;
   const silent = now - Math.max(heard_at_ms, worker?.heard_at_ms ?? 0);
   // Whoever needs longer asks for more time when half of the lease is over.
-  if (silent < 0.55 * lease) return { ...node, bar: { left: rest / lease, words: `${left(rest)} left` } };
+  if (silent < 0.55 * lease) return { ...node, bar: { left: rest / lease, words: `Lease: ${left(rest)} left` } };
   const words = `${name} has been silent for ${passed(silent)}. ${nameOf(held[0])} is requeued in ${left(rest)}.`;
   return { ...node, mood: 'warning', bar: { left: rest / lease, words } };
 }
@@ -338,7 +338,7 @@ export function headlineOf(state, queues) {
 
 const CHART_S = 60;
 const RATE_OVER_MS = 5000;
-const MAX_SAMPLE_AGE_MS = 3000; // a hidden page takes no samples
+const MAX_SAMPLE_AGE_MS = 8000; // outlasts a slow response, but a hidden page leaves a gap
 export const HISTORY_MS = 1000 * CHART_S + RATE_OVER_MS;
 
 /** @type {(state: State, queue: Queue, at: number) => Sample} */
@@ -352,7 +352,8 @@ export function sampleOf(state, { queue, pending, processing = 0, completed = 0,
 /** @type {(samples: Sample[], last: Sample | undefined, what: 'entered' | 'completed') => number | null} */
 function rateAt(samples, last, what) {
   if (last?.[what] === undefined) return null;
-  const first = samples.find((one) => one[what] !== undefined && last.at - one.at <= RATE_OVER_MS);
+  const counted = samples.filter((one) => one[what] !== undefined);
+  const first = counted.findLast(({ at }) => last.at - at >= RATE_OVER_MS) ?? counted[0];
   const elapsedMs = (last.now_ms ?? 0) - (first?.now_ms ?? 0);
   if (first?.[what] === undefined || elapsedMs < 1000) return null;
   return Math.max(0, (1000 * (last[what] - first[what])) / elapsedMs);
@@ -450,7 +451,7 @@ function wordsOf(turn, { worker, attempt, max_attempts, heard_at_ms = 0, expires
 
 // ---- Dead letters -------------------------------------------------------------------------------
 
-const ENDS = { nacked: 'the last worker sent a nack', expired: 'the last lease expired' };
+const ENDS = { nacked: '; the last worker sent a nack', expired: '; the last lease expired', unknown: ' failed' };
 
 /**
  * @param {Queue} queue
@@ -466,7 +467,7 @@ export function tableOf({ failed = 0 }, dead) {
       id: task.id,
       cells: [
         task.id,
-        `${task.attempts} ${task.attempts === 1 ? 'attempt' : 'attempts'}; ${ENDS[task.reason ?? 'expired']}`,
+        `${task.attempts} ${task.attempts === 1 ? 'attempt' : 'attempts'}${ENDS[task.reason ?? 'unknown']}`,
         { text: task.payload_text, code: true },
       ],
       actions: [

@@ -12,11 +12,11 @@ runDashboard({
     withoutMajority: 'Reads at level “one” still work, but may be stale. Writes at level “one” need only a leader.',
     withoutAll: 'Requests at level “all” fail.',
   },
-  experiments: (leader, lost) => [
+  experiments: [
     {
       title: 'Kill the leader',
       text: 'Which node takes over? Write a new value, then bring the old leader back and watch its replica catch up.',
-      steps: [['kill', leader], ['restart', lost]],
+      fault: 'kill',
     },
     {
       title: 'Freeze one replica',

@@ -87,7 +87,7 @@ export async function watchSurroundings(onUpdate) {
     }));
     const response = await get('rooms').catch(() => undefined);
     if (response?.status === 404) return false;
-    if (response?.ok) rooms = (await response.json()).rooms;
+    if (response?.ok) rooms = (await response.json().catch(() => ({ rooms }))).rooms;
     onUpdate({ server: own?.name, others: await Promise.all(probes), rooms });
     return true;
   });

@@ -19,16 +19,16 @@ runDashboard({
     needsMajority: 'writes',
     withoutMajority: 'Up-to-date reads need a majority too. “Read locally” still works, but may be stale.',
   },
-  experiments: (leader, lost) => [
+  experiments: [
     {
       title: 'Kill the leader',
       text: 'Follow the election in the events. Write a value, then bring the old leader back and watch its log.',
-      steps: [['kill', leader], ['restart', lost]],
+      fault: 'kill',
     },
     {
       title: 'Freeze the leader',
       text: 'The other nodes elect a new leader. What does the old leader do when it wakes up?',
-      steps: [['pause', leader], ['resume', lost]],
+      fault: 'pause',
     },
     {
       title: 'Lose the majority',

@@ -175,7 +175,7 @@ class KeyValue {
   std::uint64_t stored_bytes_ = 0;
 };
 
-/// Returns, one at a time, the pieces that a store had when the scan began, although the store keeps
+/// Returns, one by one, the pieces that a store had when the scan began, although the store keeps
 /// changing. It holds no pointer or iterator, so a copy of a scan works with a copy of the store.
 class KeyValue::Scan {
  public:

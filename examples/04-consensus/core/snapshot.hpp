@@ -13,7 +13,7 @@
 
 namespace raft {
 
-/// How much extra log a leader keeps for followers that catch up from a snapshot: 64 MiB by default.
+/// The extra log that a leader keeps for a follower after a snapshot: 64 MiB by default.
 inline std::uint64_t max_catch_up_bytes(const Config& config) {
   return std::uint64_t{16} * config.snapshot_bytes;
 }

@@ -207,6 +207,7 @@ class Errors(SimulatorTest):
             "logs-to-stdout": (1, "n0: printed something other than JSON.*got a request"),
             "misaddresses": (1, 'n0: sent a message to "n1"'),
             "spins": (3, r"n0 is in a loop that never waits.*running in main\.(spin|echo)\n(?!.*wasm_)"),
+            "polls": (3, r"running in Inbox\.poll\n.*remove the default.*\./lab maelstrom"),
             "resends": (3, r"n0 floods the network.*from main.go:\d+ in main.echo"), "recurses": (1, r"main\.echo"),
             "floods": (3, "n0 floods the network"), "chatters": (3, 'flood the network.*the type "echo"'),
         }.items():

@@ -26,6 +26,18 @@ func spin() {
 	}
 }
 
+type Inbox struct{ events chan int }
+
+//go:noinline
+func (inbox *Inbox) poll() {
+	for {
+		select {
+		case <-inbox.events:
+		default:
+		}
+	}
+}
+
 func explore() {
 	home, _ := os.UserHomeDir()
 	os.MkdirAll(filepath.Join(home, "logs"), 0o755)
@@ -52,6 +64,8 @@ func echo(m maelstrom.Message) error {
 		log.Fatal("no photo")
 	case "spins":
 		spin()
+	case "polls":
+		(&Inbox{make(chan int)}).poll()
 	case "churns":
 		for {
 			json.Unmarshal(m.Body, &body)

@@ -20,7 +20,7 @@ void Invariants::require_record(const Record& actual, const Record& expected,
   broken("written-as-told",
          "the " + name + " record " + contrast(sim::to_text(actual), sim::to_text(expected)) +
              std::string(why),
-         task_in(expected).transform([](TaskId task) { return task.value; }));
+         task_in(expected));
 }
 
 void Invariants::take_record(const Record& record, sim::OutputId write, Pending* current) {

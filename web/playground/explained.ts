@@ -35,7 +35,7 @@ function labelAt(x: number, kind: string, ...content: (Node | string)[]): HTMLEl
   return line;
 }
 
-/** One message, or the copies of a broadcast. `isLast` means that the run ended before it could arrive. */
+/** One message, or the copies of a broadcast. `isLast` means that it may be in flight when the run ends. */
 function drawArrows(sentCopies: Arrow[], place: Place, isLast: boolean): Element[] {
   const copies = sentCopies.map((copy) => (isLast ? { ...copy, arrived: copy.arrived ?? copy.sent } : copy));
   const [{ from, to, label, sent, arrived, rejected }] = copies;
@@ -93,19 +93,23 @@ function drawOutages({ events }: Explanation, index: number, place: Place): HTML
   });
 }
 
+/** A write's box may be wider than its lane, so it must name its node. */
+function withWriter(arrow: Arrow, name: string): Arrow {
+  if (arrow.from !== arrow.to || arrow.label.toLowerCase().includes(`${name} `.toLowerCase())) return arrow;
+  return { ...arrow, label: `${name} ${arrow.label}` };
+}
+
 function drawEvent(explanation: Explanation, index: number): HTMLElement {
   const { actors, names, events, messages, cause, cause_label, at } = explanation;
   const { kind, node, label, text } = events[index];
   const place: Place = (actor) => (actors.indexOf(actor) + 0.5) / actors.length;
   const x = node && actors.includes(node) ? place(node) : 0.5;
-  // A write's box may be wider than its lane, so it names its node.
-  const named = (one: Arrow) => (one.from === one.to ? { ...one, label: `${names[one.from]}: ${one.label}` } : one);
-  const own = messages.filter(({ event }) => event === index).map(named);
+  const own = messages.filter(({ event }) => event === index).map((one) => withWriter(one, names[one.from]));
   const isRejected = own.some(({ rejected }) => rejected);
   const mark = index === cause ? drawMark(x, isRejected, cause_label) : "";
   const keyOf = (one: Arrow) => `${one.from} ${one.label} ${one.place} ${one.rejected}`;
   const arrows = [...Map.groupBy(own, keyOf).values()].flatMap((copies) => [
-    selectable(drawArrows(copies, place, index >= cause && copies[0].sent === at), copies[0]),
+    selectable(drawArrows(copies, place, index >= cause && at - copies[0].sent < SLOW_US), copies[0]),
     copies[0].rejected ? mark : "",
   ]);
   const note = label && labelAt(x, node ? kind : `${kind} pg-everywhere`, ...photoIn(label), label);
@@ -125,7 +129,7 @@ function drawEvents(explanation: Explanation, showLine?: ShowLine): HTMLElement 
   list.style.setProperty("--lanes", String(actors.length));
   let shownTime = events.some(({ at }) => at > 0) ? "" : seconds(0, 3);
   for (const [index, { at, drawn }] of events.entries()) {
-    if (!drawn) continue;
+    if (!drawn && actors.length > 0) continue; // without lanes, nothing says which events matter
     const [row, time] = [drawEvent(explanation, index), seconds(at - (at % 1000), 3)];
     if (time !== shownTime) row.prepend(element("time", {}, time));
     shownTime = time;

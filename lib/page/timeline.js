@@ -18,6 +18,7 @@ const MERGE_WITHIN_MS = 1000;
 
 /** @type {[line: RegExp, words: string, mood?: Mood][]} in the order in which they can cause each other */
 const STEPS = [
+  [/^starts; its log/, 'started with a log that'],
   [/^starts( with|;)/, 'started$1'],
   [/^(node \d+) is reachable/, 'reached $1'],
   [/^(node \d+) is unreachable/, 'lost contact with $1', 'bad'],

@@ -67,6 +67,15 @@ async function type(page, label, text) {
   await page.keyboard.press('Enter');
 }
 
+/** A pending message makes the page reconnect. The server accepts the join without its broker. */
+async function rejoinDuringOutage(page) {
+  await page.route('**/ready', (route) => route.abort()); // or the next probe would correct a wrong headline
+  const socket = await page.waitForEvent('websocket', { timeout: 120_000 });
+  await socket.waitForEvent('framesent', ({ payload }) => payload.includes('"say"'));
+  await headline(page, 'new messages must wait');
+  await page.unroute('**/ready');
+}
+
 for (const language of ['C++', 'Python']) {
   test(`${language}: the queue processes photos, and survives a worker and its broker`, async (context) => {
     const lab = await openLab(context);
@@ -158,6 +167,7 @@ for (const language of ['C++', 'Python']) {
     await experiment(lab, pat, 'Kill the broker', async () => {
       await type(pat, 'Your message', 'fourth');
       await headline(pat, 'new messages must wait');
+      if (language === 'C++') await rejoinDuringOutage(pat);
     });
     await message(ann, /#4.*fourth/);
     await press(ann, 'Leave');

@@ -181,7 +181,7 @@ export class Talk {
       }
       Object.assign(room, { log, last: first - 1, known: last, isJoined: true, isSlow: false, isBack });
       clearTimeout(room.timer);
-      this.#page.cause('');
+      this.checkReadiness(); // a successful join does not show that the broker is back
       this.#sendFirst(room);
     },
 
@@ -192,7 +192,7 @@ export class Talk {
       const [first] = room.pending;
       if (first?.seen === number - 1 && first.id !== id) first.seen = number; // certainly not ours
       this.#page.message(room, message, room.isBack || number > room.known);
-      this.#page.cause('');
+      if (number > room.known) this.#page.cause(''); // the history arrives even without the broker
       this.#settle(room, id);
     },
 

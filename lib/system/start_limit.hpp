@@ -26,23 +26,23 @@ inline std::string start_limit_advice() {
          "snapshots, or copy out what you need and start with empty data folders.";
 }
 
-/// If `input` brings new data, `reject(input, ready)` responds as for a full disk and returns true.
+/// If `input` brings new data, `Reject(input, ready)` responds as for a full disk and returns true.
 /// The core is not asked to do that, because most cores ignore the input `room`.
-template <class Core, auto reject>
+template <class Core, auto Reject>
 class StartLimited : public Core {
  public:
   using P = typename Core::Protocol;
   using Core::Core;
 
   /// False for a node without a data folder, which recovers nothing.
-  static inline bool has_disk = false;
+  static inline bool has_disk_ = false;
 
   void step(const core::Now& now, const core::Input<P>& input, core::Ready<P>& ready) noexcept {
-    if (!has_disk) return Core::step(now, input, ready);
+    if (!has_disk_) return Core::step(now, input, ready);
     if (const auto* start = std::get_if<core::Start<P>>(&input)) size_.on_start(start->recovered);
     if (const auto* done = std::get_if<core::Persisted>(&input)) size_.on_persisted(*done);
     const std::uint64_t before = size_.bytes();
-    if (before >= max_start_bytes && reject(input, ready)) {
+    if (before >= max_start_bytes && Reject(input, ready)) {
       return net::log_limit("start_bytes", start_limit_advice());
     }
     const std::size_t first = ready.writes.size();
@@ -78,11 +78,11 @@ struct StartLimitedApi : Api {
 };
 
 /// net::run_node() for a core in another process.
-template <class Core, auto reject, class Api>
+template <class Core, auto Reject, class Api>
 int run_with_start_limit(const typename Core::Protocol::Config& config,
                          const net::NodeOptions& options, Api api) {
-  using Limited = StartLimited<Core, reject>;
-  Limited::has_disk = !options.data_dir.empty();
+  using Limited = StartLimited<Core, Reject>;
+  Limited::has_disk_ = !options.data_dir.empty();
   return net::run_node<Limited>(config, options, StartLimitedApi<Api>{std::move(api)});
 }
 

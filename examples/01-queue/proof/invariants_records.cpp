@@ -57,7 +57,7 @@ void Invariants::check_expiry(const Record& record) {
                   name_of(task->token) + " of " + name_of(task->info.task) + " had " +
                       sim::to_text(task->until - now_.mono) + " left, but the broker logged " +
                       phrase_of(record),
-                  task->info.task.value);
+                  task->info.task);
   }
   check_failed_attempt(record, *task, ReturnReason::expired);
 }
@@ -94,7 +94,7 @@ void Invariants::check_backoff(const TaskReturned& record, std::uint32_t attempt
                   name_of(record.task) + " backs off for " + std::to_string(record.delay_ms) +
                       " ms after attempt " + std::to_string(attempts) + "; expected " +
                       std::to_string(most / 2) + " to " + std::to_string(most) + " ms",
-                  record.task.value);
+                  record.task);
   }
   if (most < 100) return;
   short_backoffs_ = record.delay_ms - most / 2 > most / 3 ? 0 : short_backoffs_ + 1;
@@ -123,7 +123,7 @@ void Invariants::check_lease(const TaskLeased& record, Pending* current) {
                   lease() + (is_early ? " with " + sim::to_text(task->until - now_.mono) +
                                             " of its delay left"
                                       : ", which was not pending"),
-                  record.task.value);
+                  record.task);
   }
   const std::string& queue = task->info.queue;
   Pending* poll = current != nullptr && can_take(*current, queue) ? current : nullptr;

@@ -29,7 +29,7 @@ class Book(ComposeTest):
     def follow_chapter(self, folder):
         self.folder = folder
         file = ROOT / "examples" / folder / "docker-compose.yml"
-        self.port_variables = re.findall(r"\$\{(\w+_PORT\w*):-", file.read_text())
+        self.port_variables = sorted(set(re.findall(r"\$\{(\w+_PORT\w*):-", file.read_text())))
         pages = [COMMAND.findall(page.read_text()) for page in sorted(ROOT.glob("src/**/*.md"))]
         commands = [(line, rest.split()) for page in pages for line, system, rest in page if system == folder]
         self.assertTrue(commands, "no chapter runs this system's Compose file")

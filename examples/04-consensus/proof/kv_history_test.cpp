@@ -24,11 +24,11 @@ void get(History& history, int called, int returned, const std::string& value, V
   history.answer(call, at(returned), Found{bytes(value), version});
 }
 
-}  // namespace
-
 std::optional<std::string> sentence_about(const History& history) {
   return history.contradiction().transform([](const auto& found) { return found.what; });
 }
+
+}  // namespace
 
 TEST(KvHistory, CallsInTheOrderOfTheirVersionsCanBe) {
   History history;

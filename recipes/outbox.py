@@ -11,7 +11,7 @@ from functools import cache, partial
 
 import psycopg
 from confluent_kafka import KafkaError, KafkaException, Message, Producer
-from confluent_kafka.admin import AdminClient, ConfigResource
+from confluent_kafka.admin import AdminClient, ConfigResource  # type: ignore[attr-defined]
 
 RETRY_S = 5  # an entry that isn't acknowledged by then is sent again
 KEYS_PER_ROUND = 500  # in each topic

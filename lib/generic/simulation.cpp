@@ -64,7 +64,7 @@ Endpoint endpoint_of(const Context& context, core::NodeId node, const std::strin
   }
   if (!context.options.tap) return endpoint;
   const bool locates =
-      context.options.wants_places && !context.subject.programs && !services.has(role);
+      context.options.wants_places && context.subject.programs == nullptr && !services.has(role);
   return [&context, endpoint, locates, name = node_name(node.value)](const std::string& input) {
     std::string output = endpoint(locates ? R"({"locate":true,)" + input.substr(1) : input);
     context.options.tap({context.now(), name, input, output});

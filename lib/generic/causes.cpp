@@ -69,7 +69,7 @@ bool overlap(const Set& a, const Set& b) {
 
 /// What the violation is about, such as order 12.
 struct Topic {
-  Fields named;  // by its checker or in its sentence, or else all that are cited
+  Fields named;  // by its checker, or else all that are cited
   Fields cited;  // also in the requests that it cites
   Words names;   // of `cited`
   Words values;  // of `named`
@@ -77,13 +77,7 @@ struct Topic {
 
 Topic topic_of(const Run& run) {
   const workload::Violation& violation = run.violations.front();
-  Fields requested;
-  for (const auto& operation : run.history.operations) collect(operation.request, requested);
   Topic topic;
-  const std::vector<std::string> words = words_in(violation.what);
-  for (std::size_t i = 1; i < words.size(); ++i) {
-    if (requested.contains({words[i - 1], words[i]})) topic.named.emplace(words[i - 1], words[i]);
-  }
   collect(violation.about, topic.named);
   topic.cited = topic.named;
   for (const std::size_t i : violation.operations) {

@@ -35,6 +35,7 @@ void check_photo(const History& history, const Json& photo, std::size_t shop, st
         {promise, has + " for photo " + photo.dump() + ", but " + but,
          std::max(*history.operations[shop].returned, *history.operations[printer].returned),
          shown});
+    found.back().about = Json::object({{"photo", photo}});
   };
   if (copies(shop) < acknowledged)
     report("recorded", "acknowledged " + std::to_string(acknowledged));

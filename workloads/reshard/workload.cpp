@@ -196,9 +196,11 @@ class ShardChecker {
   }
 
  private:
-  void report(const char* promise, const std::string& what, std::vector<std::size_t> shown) {
+  void report(const char* promise, const std::string& what, std::vector<std::size_t> shown,
+              Json about = {}) {
     const Instant at = *all_[shown.back()].returned;
     found_.push_back(rejecting({promise, what, at, std::move(shown)}));
+    found_.back().about = std::move(about);
   }
 
   /// A request sees at least what was seen before it began.
@@ -231,7 +233,7 @@ class ShardChecker {
                     one.name() + " found photo " + photo.dump() + " at position " +
                         std::to_string(position) + ", where " + all_[witness].name() +
                         " had found photo " + known.dump(),
-                    {witness, index});
+                    {witness, index}, Json::object({{"photo", known}}));
     }
   }
 
@@ -252,7 +254,7 @@ class ShardChecker {
       const std::string times = added == 1 ? "once" : std::to_string(added) + " times";
       std::string what = lists + std::to_string(count);
       what.append(" copies of ").append(name).append(", but it was added ").append(times);
-      report("added-once", what, shown);
+      report("added-once", what, shown, Json::object({{"photo", photo}}));
     }
   }
 

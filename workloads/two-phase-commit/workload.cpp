@@ -32,6 +32,7 @@ void check_order(const History& history, std::size_t index,
                      "order " + order.dump() + " " + what,
                      std::max(*all[finals[0]].returned, *all[finals[1]].returned),
                      {index, witness, finals[0], finals[1]}});
+    found.back().about = Json::object({{"order", order}});
   };
   for (const std::size_t last : finals) {
     const std::string& at = all[last].node;

@@ -13,14 +13,24 @@ Json generate(const Draw& draw) {
   return draw.number % 4 == 0 ? show() : Json();
 }
 
-/// Why `shown` is not a prefix of the log. Empty if it is one.
-std::string difference_of(const Photos& shown, const Photos& log) {
+Violation about(const Json& photo, Violation violation) {
+  violation.about = Json::object({{"photo", photo}});
+  return violation;
+}
+
+/// The reply of that operation must show a prefix of the log.
+Verdict check_prefix(const History& history, std::size_t index, const Photos& log) {
+  const Operation& one = history.operations[index];
+  const Photos& shown = one.reply["photos"].items();
   const auto [photo, due] = std::ranges::mismatch(shown, log);
-  if (photo == shown.end()) return "";
-  const std::string shows = "shows photo " + photo->dump();
-  if (std::find(shown.begin(), photo, *photo) != photo) return shows + " twice";
-  if (std::ranges::count(log, *photo) == 0) return shows + ", which nobody added";
-  return shows + " without photo " + due->dump() + " before it";
+  if (photo == shown.end()) return {};
+  const std::string shows = one.node + " shows photo " + photo->dump();
+  const auto reject = [&](const Json& subject, const std::string& why) {
+    return about(subject, rejecting(blame(history, "same-album", shows + why, {index})));
+  };
+  if (std::find(shown.begin(), photo, *photo) != photo) return reject(*photo, " twice");
+  if (std::ranges::count(log, *photo) == 0) return reject(*photo, ", which nobody added");
+  return reject(*due, " without photo " + due->dump() + " before it");
 }
 
 Verdict check(const History& history) {
@@ -32,12 +42,10 @@ Verdict check(const History& history) {
     const Operation& one = history.operations[i];
     if (one.reply.type() != "shown") continue;
     const Photos& shown = one.reply["photos"].items();
-    if (const std::string difference = difference_of(shown, log); !difference.empty()) {
-      return rejecting(blame(history, "same-album", one.node + " " + difference, {i}));
-    }
+    if (Verdict wrong = check_prefix(history, i, log)) return wrong;
     if (!one.is_final || shown.size() == log.size()) continue;
     const std::string what = one.node + " still lacks photo " + log[shown.size()].dump();
-    return blame(history, "catches-up", what, {i});
+    return about(log[shown.size()], blame(history, "catches-up", what, {i}));
   }
   return {};
 }

@@ -61,7 +61,8 @@ struct Wording {
     return network("delayed", a.ppm) + " (by up to " + length(a.delay) + ")" + lasting(a.lasts);
   }
   static Words of(const Partition& a) {
-    return "a partition separated " + node_list(a.left) + " from the rest" + lasting(a.lasts);
+    return "a partition separated " + node_list(a.left) + " from the other nodes" +
+           lasting(a.lasts);
   }
   static Words of(const OneWay& a) {
     return name(a.node) +

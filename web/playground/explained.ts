@@ -35,21 +35,24 @@ function labelAt(x: number, kind: string, ...content: (Node | string)[]): HTMLEl
   return line;
 }
 
-/** One message, or the copies of a broadcast. `isLast` means that it may be in flight when the run ends. */
-function drawArrows(sentCopies: Arrow[], place: Place, isLast: boolean): Element[] {
-  const copies = sentCopies.map((copy) => (isLast ? { ...copy, arrived: copy.arrived ?? copy.sent } : copy));
+/**
+ * One message, or the copies of a broadcast. Only a message that arrived reaches its receiver's lane.
+ * `isLast` means that a message that did not arrive may still be in flight when the run ends.
+ */
+function drawArrows(copies: Arrow[], place: Place, isLast: boolean): Element[] {
   const [{ from, to, label, sent, arrived, rejected }] = copies;
   if (from === to) return [labelAt(place(from), rejected ? "saved pg-rejected" : "saved", ...photoIn(label), label)];
   const shapes = copies.flatMap(({ to, arrived }) => {
     const direction = Math.sign(place(to) - place(from));
     const end = percent(place(to) - (arrived === null ? direction * 0.04 : 0));
-    const kinds = `pg-message${arrived === null ? " pg-lost" : ""}${rejected ? " pg-culprit" : ""}`;
-    const tip = shape("path", { class: kinds, d: arrived === null ? CROSS : HEAD, transform: `scale(${direction} 1)` });
+    const isLost = arrived === null && !isLast;
+    const kinds = `pg-message${isLost ? " pg-lost" : ""}${rejected ? " pg-culprit" : ""}`;
+    const tip = shape("path", { class: kinds, d: isLost ? CROSS : HEAD, transform: `scale(${direction} 1)` });
     const line = shape("line", { class: kinds, x1: percent(place(from)), x2: end, y1: 4, y2: 4 });
     return [line, shape("svg", { x: end, y: 4 }, tip)];
   });
   const delay = arrived !== null && arrived - sent > SLOW_US ? ` (takes ${seconds(arrived - sent)})` : "";
-  const fate = copies.every((copy) => copy.arrived === null) ? " (not delivered)" : delay;
+  const fate = !isLast && copies.every((copy) => copy.arrived === null) ? " (not delivered)" : delay;
   const places = [from, ...copies.map(({ to }) => to)].map(place);
   const middle = (Math.min(...places) + Math.max(...places)) / 2;
   const svg = shape("svg", { "data-tone": rejected ? "bad" : "accent" }, ...shapes);

@@ -79,17 +79,18 @@ class Commits : public Positions {
     receive(third, Appended{term, 9});
     receive(fourth, Appended{term, 8});
     receive(second, Appended{term, last - 2});
-    const std::string log = "The log ends at index " + text_of(last) + ". ";
     REQUIRE(!result<Executed>(requests[5]) && !result<Executed>(requests[6]),
-            log + "Nodes " + exercise::listed(followers) + " have acknowledged up to " +
-                exercise::listed(std::array<Index, 4>{last, last - 2, 9, 8}) +
-                ".\nA majority has 5 of the 7 commands, but " + std::to_string(committed()) +
-                " clients were told that theirs is committed.");
+            "A majority has 5 of the 7 commands, but " + std::to_string(committed()) +
+                " clients were told that theirs is committed.\nThe log ends at index " +
+                text_of(last) + ". Nodes " + exercise::listed(followers) +
+                " have acknowledged up to " +
+                exercise::listed(std::array<Index, 4>{last, last - 2, 9, 8}) + ".");
     receive(second, Appended{term, last});
     wait(heartbeat_ms);
     const bool are_all_committed = committed() == 7;
-    REQUIRE(are_all_committed, log + "Three of five nodes have all of it,\nbut only " +
-                                   std::to_string(committed()) + " of the 7 clients got a reply.");
+    REQUIRE(are_all_committed, "Three of five nodes have the log up to its end at index " +
+                                   text_of(last) + ",\nbut only " + std::to_string(committed()) +
+                                   " of the 7 clients got a reply.");
   }
 };
 

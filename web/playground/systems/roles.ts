@@ -29,12 +29,12 @@ export function samplesOf(client: number, run: Run): Data[] {
   return requests[roles[(client - 1) % roles.length]] ?? [];
 }
 
-/** Replaces "Editor 1 (n2)", "n2 (editor)", "Editor 1", "n2" and "c2" with the names in the picture. */
+/** Replaces "Editor 1 (n2)", "n2 (editor)", "Editor 1", "n2" and "c2" with the names in the picture, except in data. */
 export function withNames(text: string, { run, nodes, name }: Cast): string {
   if (run.options.names) return text; // real processes have IDs of their own
   const byRole = new Map(nodes.map((node) => [nameByRole(numberOf(node), run), node]));
   const usual = [...byRole.keys()].map((one) => one.replace(/[^\w ]/g, "\\$&")).join("|");
-  const mention = new RegExp(`\\b(${usual})\\b(?: \\(n\\d+\\))?|(?<![=\\w"])([nc]\\d+)\\b(?![-:]\\w)`, "g");
+  const mention = new RegExp(`\\b(${usual})\\b(?: \\(n\\d+\\))?|(?<![=.\\w"])([nc]\\d+)\\b(?![-:]\\w|=)`, "g");
   return text
     .replace(/\b(n\d+) \(([\w-]+)\)/g, (whole, node, role) => (role === roleOf(node, run) ? node : whole))
     .replace(/ \(c\d+\)/g, "")

@@ -2,8 +2,11 @@
 
 import re
 import subprocess
+import tempfile
+import urllib.request
 
 from labtest import ROOT, LabTest, other_ports
+from processes import free_port
 
 README = (ROOT / "README.md").read_text()
 
@@ -22,6 +25,9 @@ class Readme(LabTest):
         self.addCleanup(self.lab, "down")
         running = None
         for command in commands():
+            if command[0] == "python3":
+                self.check_server(command)
+                continue
             self.assertEqual(command[0], "./lab")
             arguments = command[1:]
             if arguments == ["test"]:
@@ -31,6 +37,18 @@ class Readme(LabTest):
             else:
                 self.lab_ok(*arguments)
         self.assertEqual(running.wait(), 0, "./lab down ends ./lab up cleanly")
+
+    def check_server(self, command: list[str]) -> None:
+        port = free_port()
+        command[command.index("--port") + 1] = str(port)
+        data = self.enterContext(tempfile.TemporaryDirectory())
+        with subprocess.Popen([*command, "--data", data], cwd=ROOT, stdout=subprocess.PIPE, text=True) as server:
+            try:
+                self.assertIn(f"127.0.0.1:{port}", server.stdout.readline())
+                with urllib.request.urlopen(f"http://127.0.0.1:{port}/queues/photos/tasks", b'{"payload": 1}') as reply:
+                    self.assertEqual(reply.status, 201)
+            finally:
+                server.kill()
 
     def start_up(self) -> subprocess.Popen:
         return self.in_foreground(*other_ports(), seconds=600.0)

@@ -83,13 +83,13 @@ def session(url: str) -> Iterator[Connection]:
     with psycopg.connect(url, autocommit=True) as db:
         db.execute(NO_TIMEOUTS)
         db.execute("SET lock_timeout = '2s'; SET synchronous_commit = on")
-        db.execute("SET deadlock_timeout = '100ms'")  # also how soon autovacuum yields its lock
         yield db
 
 
 @contextmanager
 def connect(url: str) -> Iterator[Connection]:
     with session(url) as db:
+        db.execute("SET deadlock_timeout = '100ms'")  # also how soon autovacuum yields its lock
         db.execute(TAKE_OVER)  # disconnects an earlier run, which may be only paused
         yield db
 

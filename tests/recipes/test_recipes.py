@@ -188,6 +188,7 @@ class Move(Attacked, unittest.TestCase):
             self.assertEqual(site.new.sql("SELECT move.is_closed()"), [(False,)])
 
         assert_refused("same server", site.old.server.url("postgres"))
+        assert_refused("as a superuser", site.new.url + "?options=-c%20role%3Downer")
         assert_refused("statement_timeout", site.new.url + "?options=-c%20statement_timeout%3D1h")
         with site.old.connect(site.old.server.url("postgres")) as other:
             other.execute("SELECT pg_create_logical_replication_slot('move', 'pgoutput', true)")

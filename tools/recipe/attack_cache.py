@@ -202,6 +202,7 @@ def old_snapshot(trial: Trial) -> None:
     pat.call("write", 1, "new")
     trial.servers.redis.crash_and_restart()
     pat.crash_and_restart()
+    pat.call("read", 2)  # on a busy machine, starting takes longer than the wait below
     db.hold("ann")
     first = ann.begin("read", 1)
     trial.eventually(lambda: first.done() or db.is_waiting("ann"), "read made no progress")

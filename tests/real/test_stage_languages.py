@@ -1,5 +1,6 @@
 """The store's stages in Python and TypeScript run from their own folders."""
 
+import os
 import subprocess
 import sys
 import unittest
@@ -34,7 +35,10 @@ class Stages(unittest.TestCase):
         self.expect("3-epochs", "broken  never-older", "--seeds", "8..8")
         self.expect("4-quorum", "promises kept: 5 of 5", "--seeds", "0..10")
 
-    def test_with_an_argument_a_stage_prints_how_to_run_it(self):
+    def test_in_a_terminal_a_stage_prints_how_to_run_it(self):
+        ours, terminal = os.openpty()
+        self.addCleanup(os.close, ours)
+        self.addCleanup(os.close, terminal)
         for core in cores("4-quorum"):
-            said = subprocess.check_output(f"{core} --help", shell=True, text=True, stdin=subprocess.DEVNULL)
+            said = subprocess.check_output(core, shell=True, text=True, stdin=terminal)
             self.assertEqual(said.count("./lab up store --core"), 1, said)

@@ -14,8 +14,10 @@
     'wrong-page', 'open-album', 'writes-fail', 'missing-photo', 'no-address', 'five-charges', 'rolled-back'];
   const START = /\.\/lab exercise (?:start|reset) ([\w-]+)(?![\w-]|.* --in\b)/g;
   const COMPOSE_UP = /(?<=\$ )docker compose -f examples\/\S+ up\b/g;
+  const CPP_FILES = /(?<=^Yours: my\/\S+) +\(\w+\.[ch]pp.*/gm;
 
   const codes = [...document.querySelectorAll('main code')];
+  codes.forEach(markCppFiles);
   const flags = codes.flatMap(addFlags);
   const variables = codes.flatMap(addVariables);
   const transcripts = new Set([...flags, ...variables].flatMap((span) => span.closest('pre:not(.tabs pre)') ?? []));
@@ -24,6 +26,20 @@
   const names = [...document.querySelectorAll('main :is([data-python], [data-typescript])')];
   for (const name of names) name.setAttribute('data-cpp', name.textContent);
   course.follow(({ language }) => show(language));
+
+  /**
+   * The transcripts are captured in C++, so the other languages hide their lists of files to edit.
+   * @param {Element} code
+   */
+  function markCppFiles(code) {
+    for (const files of code.textContent.matchAll(CPP_FILES)) {
+      const [span, range] = [insertSpan(code, files.index), document.createRange()];
+      range.setStartAfter(span);
+      range.setEndBefore(insertSpan(code, files.index + files[0].length));
+      span.dataset.only = 'cpp';
+      span.append(range.extractContents());
+    }
+  }
 
   /**
    * Puts an empty span, for --in, after the exercise's name in each command that accepts it.

@@ -88,6 +88,15 @@ test('Compose starts its containers in the chosen language', async () => {
   }
 });
 
+test('a transcript names C++ files only to a C++ reader', async () => {
+  const page = await opened();
+  const block = page.locator('.tabs pre', { hasText: 'exercise start' });
+  for (const [name, line] of Object.entries({ Python: /^Yours: \S+$/m, 'C++': /^Yours: \S+ +\(queue\..pp/m })) {
+    await choose(page, name);
+    assert.match(await block.innerText(), line);
+  }
+});
+
 test('the copied command starts the exercise in the chosen language', async () => {
   const page = await opened();
   await page.context().grantPermissions(['clipboard-read']);

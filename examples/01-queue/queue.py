@@ -5,6 +5,7 @@ queue_support.py sets the clocks (self.mono and self.wall) and calls step() for 
 
 import bisect
 import heapq
+import sys
 from collections import Counter
 from dataclasses import dataclass, field
 
@@ -187,4 +188,6 @@ class Queue(Core):
 
 
 if __name__ == "__main__":
+    if len(sys.argv) > 1:
+        print("This queue keeps its tasks in memory only. The queue in stages/4-log keeps them across restarts.")
     serve(Queue)

@@ -244,4 +244,7 @@ class Queue extends Core {
   }
 }
 
+if (process.argv.length > 2) {
+  console.log("This queue keeps its tasks in memory only. The queue in stages/4-log keeps them across restarts.");
+}
 serve(Queue);

@@ -42,7 +42,7 @@ class Readme(LabTest):
         port = free_port()
         command[command.index("--port") + 1] = str(port)
         data = self.enterContext(tempfile.TemporaryDirectory())
-        with subprocess.Popen([*command, "--data", data], cwd=ROOT, stdout=subprocess.PIPE, text=True) as server:
+        with subprocess.Popen([*command, "--data-dir", data], cwd=ROOT, stdout=subprocess.PIPE, text=True) as server:
             try:
                 self.assertIn(f"127.0.0.1:{port}", server.stdout.readline())
                 with urllib.request.urlopen(f"http://127.0.0.1:{port}/queues/photos/tasks", b'{"payload": 1}') as reply:

@@ -7,7 +7,7 @@ import commands
 import sources
 
 SHOWN_WARNINGS = 5
-SCALAR = r"(?:\b(?:bool|char|short|int|long|unsigned|float|double|size_t|u?int\d+_t|Index|Term|Number|Role)\s|\*)"
+SCALARS = r"bool|char|short|int|long|unsigned|float|double|size_t|u?int\d+_t|Index|Number|Role"
 HARMLESS = r"around '&&' within '\|\|'|\[-Wdangling-reference\]"  # g++ 13 and 14 report many valid references
 
 
@@ -37,9 +37,11 @@ def uninitialized_members(message: str, code: dict[str, list[str]]) -> dict[tupl
     if not member:
         return {}
     owner, name = member.groups()
-    declared = rf"(?s)\b(?:class|struct) {owner}\b[^;]*\{{(?:(?!\n\}};).)*?{SCALAR}\s*(?:\w+, *)*{name}(?:, *\w+)*;"
-    assigned = rf"\b{owner}\([^;]*\{{[^}}]*\b{name} *=[^=]"  # in the body of a constructor
     texts = {file: "\n".join(lines) for file, lines in code.items()}
+    has_integer_terms = any("raft_support.hpp" in text for text in texts.values())  # elsewhere, Term is a class
+    scalar = rf"(?:\b(?:{SCALARS}{'|Term' if has_integer_terms else ''})\s|\*)"
+    declared = rf"(?s)\b(?:class|struct) {owner}\b[^;]*\{{(?:(?!\n\}};).)*?{scalar}\s*(?:\w+, *)*{name}(?:, *\w+)*;"
+    assigned = rf"\b{owner}\([^;]*\{{[^}}]*\b{name} *=[^=]"  # in the body of a constructor
     if any(re.search(assigned, text) for text in texts.values()):
         return {}
     return {(file, text.count("\n", 0, match.end()) + 1): f"'{name}' has no initial value, so it starts with garbage"

@@ -14,7 +14,7 @@ from workloads import WORKLOADS, read_workloads
 
 EXERCISES = ROOT / "exercises"
 LEVELS = ("easy", "moderate", "hard")
-SEEDS = 100  # at least, for C++; always the same ones, so that unchanged code gets the same verdict
+SEEDS = 100  # at least, for a C++ core; always the same ones, so that unchanged code gets the same verdict
 PROCESS_SEEDS = 200  # for Python and TypeScript
 
 
@@ -185,7 +185,7 @@ def sandbox(workload: str, language: str) -> Exercise:
     """A workload without a task: its starter, all its promises, and no solution."""
     table = {"title": read_workloads()[workload].about, "system": workload, "page": "design/sandbox.md",
              "from": "empty", "to": "empty", "where": "one file", "lines": 0, "minutes": 0, "level": "", "breaks": "",
-             "done": "", "hints": [], "seeds": PROCESS_SEEDS, "in": dict.fromkeys(LANGUAGES[1:], {})}
+             "done": "", "hints": [], "in": dict.fromkeys(LANGUAGES[1:], {})}
     return exercise_of(table, WORKLOADS / workload / f"sandbox-{workload}", language, 0)
 
 
@@ -242,6 +242,8 @@ def exercise_of(table: Table, folder: Path, language: str, step: int) -> Exercis
     given = given_files(root / solution.folder, harness, keys["files"][0])
     support |= given
     process_seeds = keys.get("process-seeds", PROCESS_SEEDS)
+    # Under the sanitizers, a workload's run is slow in C++ too, so C++ gets no extra seeds there.
+    cpp_seeds = process_seeds if harness.name == WORKLOADS.name else max(SEEDS, process_seeds)
     return Exercise(
         name=folder.name, folder=folder, title=keys["title"], system=keys["system"], language=language,
         languages=(CPP, *table.get("in", {})), files=tuple(keys["files"]),
@@ -251,7 +253,7 @@ def exercise_of(table: Table, folder: Path, language: str, step: int) -> Exercis
         node=keys.get("node", ""), stages=stages, start=start, solution=solution,
         where=keys["where"], lines=keys["lines"], minutes=keys["minutes"], level=keys["level"],
         breaks=keys["breaks"], seed=keys.get("seed"),
-        seeds=keys.get("seeds", max(SEEDS, process_seeds)) if language == CPP else process_seeds,
+        seeds=keys.get("seeds", cpp_seeds) if language == CPP else process_seeds,
         page=keys["page"], done=keys["done"].strip(), hints=tuple(hint.strip() for hint in keys["hints"]),
         checkpoint=keys.get("checkpoint", "").strip(), is_investigation=keys.get("investigation", False),
         wrong=tuple(variant for one in table.get("wrong", []) for variant in variants_of(**one)),

@@ -8,6 +8,7 @@ import sources
 
 SHOWN_WARNINGS = 5
 SCALARS = r"bool|char|short|int|long|unsigned|float|double|size_t|u?int\d+_t|Index|Number|Role"
+POINTER = r"\n(?!\s*return\b)[\w:<>, \t]+\*"  # a line that begins with a type, and not an expression with *
 HARMLESS = r"around '&&' within '\|\|'|\[-Wdangling-reference\]"  # g++ 13 and 14 report many valid references
 
 
@@ -39,7 +40,7 @@ def uninitialized_members(message: str, code: dict[str, list[str]]) -> dict[tupl
     owner, name = member.groups()
     texts = {file: "\n".join(lines) for file, lines in code.items()}
     has_integer_terms = any("raft_support.hpp" in text for text in texts.values())  # elsewhere, Term is a class
-    scalar = rf"(?:\b(?:{SCALARS}{'|Term' if has_integer_terms else ''})\s|\*)"
+    scalar = rf"(?:\b(?:{SCALARS}{'|Term' if has_integer_terms else ''})\s|{POINTER})"
     declared = rf"(?s)\b(?:class|struct) {owner}\b[^;]*\{{(?:(?!\n\}};).)*?{scalar}\s*(?:\w+, *)*{name}(?:, *\w+)*;"
     assigned = rf"\b{owner}\([^;]*\{{[^}}]*\b{name} *=[^=]"  # in the body of a constructor
     if any(re.search(assigned, text) for text in texts.values()):

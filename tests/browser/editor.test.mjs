@@ -227,7 +227,7 @@ for (const [name, options] of Object.entries({ light: {}, dark: { scheme: 'dark'
     assert.match(await editor.locator('.pg-cause').innerText(), /Ann gets owl\.jpg[\s\S]*Goes wrong here/);
     const highlighted = () => editor.locator('.ex-origin').innerText();
     assert.match(await highlighted(), /onLease\(/);
-    await editor.getByRole('button', { name: /^stored as .*, sent from queue\.ts:\d+$/ }).first().press('Enter');
+    await editor.getByRole('button', { name: /^stored as .* sent from queue\.ts:\d+$/ }).first().press('Enter');
     assert.match(await highlighted(), /onEnqueue\(/);
     assert.deepEqual(await inaccessible(page), []);
     await editor.screenshot({ path: `${SHOTS}/explanation-${name}.png` });

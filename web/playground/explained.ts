@@ -60,12 +60,11 @@ function drawArrows(copies: Arrow[], place: Place, isLast: boolean): Element[] {
 }
 
 /** The arrows as a button, if the line that made them is known. */
-function selectable(drawn: Element[], { from, to, label, place }: Arrow): HTMLElement {
+function selectable(drawn: Element[], { from, to, place }: Arrow): HTMLElement {
   if (!place) return element("div", { ariaHidden: "true" }, ...drawn);
   const origin = `${from === to ? "saved" : "sent"} from ${place}`;
-  const ariaLabel = `${label}, ${origin}`;
-  drawn[0].firstElementChild?.append(element("small", {}, origin));
-  return element("button", { type: "button", className: "pg-output", value: place, ariaLabel }, ...drawn);
+  drawn[0].firstElementChild?.append(" ", element("small", {}, origin));
+  return element("button", { type: "button", className: "pg-output", value: place }, ...drawn);
 }
 
 /** At first, the output directly above the mark is selected. */

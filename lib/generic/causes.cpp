@@ -75,10 +75,24 @@ struct Topic {
   Words values;  // of `named`
 };
 
+/// The requests' fields that the verdict mentions. A reader's check() has no other way to say what
+/// it is about. The result only chooses which events are drawn.
+Fields mentioned_in(const Run& run) {
+  Fields requested;
+  for (const auto& operation : run.history.operations) collect(operation.request, requested);
+  Fields mentioned;
+  const std::vector<std::string> words = words_in(run.violations.front().what);
+  for (std::size_t i = 1; i < words.size(); ++i) {
+    if (requested.contains({words[i - 1], words[i]})) mentioned.emplace(words[i - 1], words[i]);
+  }
+  return mentioned;
+}
+
 Topic topic_of(const Run& run) {
   const workload::Violation& violation = run.violations.front();
   Topic topic;
   collect(violation.about, topic.named);
+  if (topic.named.empty()) topic.named = mentioned_in(run);
   topic.cited = topic.named;
   for (const std::size_t i : violation.operations) {
     collect(run.history.operations[i].request, topic.cited);

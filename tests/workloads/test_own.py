@@ -130,7 +130,7 @@ class Runtimes(OwnTest):
             ("typescript", "this.save('k', new Set());", 1, "a Set cannot be sent"),
             ("typescript", "this.save('k', 'x'.repeat(300_000));", 1, "the limit is 256 KiB"),
             ("typescript", "for (;;) this.send('n1', { type: 'ping', number: 1 });", 1, "a storm"),
-            ("c++", "send(nodes[7], Ping{});", 1, "Assertion"),
+            ("c++", "send(nodes[7], Ping{});", 1, "an index that is out of range"),
         ]
         for number, (language, code, status, words) in enumerate(mistakes):
             with self.subTest(code):

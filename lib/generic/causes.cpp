@@ -69,7 +69,7 @@ bool overlap(const Set& a, const Set& b) {
 
 /// What the violation is about, such as order 12.
 struct Topic {
-  Fields named;  // by its checker, or else all that are cited
+  Fields named;  // by its checker, or else in its verdict, or else all that are cited
   Fields cited;  // also in the requests that it cites
   Words names;   // of `cited`
   Words values;  // of `named`

@@ -92,7 +92,7 @@ struct Violation {
   /// The operation whose reply breaks the promise, if the checker knows that it is that reply.
   std::optional<std::size_t> rejected_reply = {};
   std::optional<Sent> rejected_message = {};  // the same for a message between nodes
-  Json about = {};  // such as {"key": 41}; by default, the fields of the cited requests
+  Json about = {};  // such as {"key": 41}; an explanation prefers the events that carry it
 };
 
 /// Rejects the reply of that operation, if it has one. By default, of the last that is cited.

@@ -59,4 +59,4 @@ class Cluster(ComposeTest):
         self.compose("kill")
         self.compose("start")
         self.wait_for(lambda: self.ask(1, "/kv/a") == b"three", "what was stored before")
-        self.assertRegex(self.log(), r"term \d+  leads" + ("" if self.language else " the cluster"))
+        self.assertRegex(self.log(), r"term \d+  leads the cluster")

@@ -59,6 +59,12 @@ class InPython(ClusterTest):
             self.assertEqual(status, 400)
             self.assertIn(b"it has no sessions", body)
 
+    def test_an_election_is_logged_in_the_words_that_the_book_searches_for(self):
+        cluster, leader, _ = self.start_cluster()
+        leader.wait_for_line(r"term \d+  is a candidate")
+        leader.wait_for_line(r"term \d+  leads the cluster")
+        wait_for(lambda: any(node.said(f"votes for node {leader.number}") for node in cluster.nodes()), "a vote")
+
     def test_writes_survive_failover_and_a_power_failure(self):
         cluster, leader, follower = self.start_cluster("--lose-unsynced", "--lab")
         cluster.put_until_done(leader, "first", b"1")

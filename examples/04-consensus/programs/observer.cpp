@@ -51,7 +51,7 @@ void Observer::on_send(const core::Send<Protocol>& sent) {
   std::visit(core::Overloaded{
                  [&](const RequestVote& request) {
                    if (enter(request.term) && leader_ == core::NodeId{}) {
-                     become(Role::candidate, {}, "starts an election");
+                     become(Role::candidate, {}, "is a candidate: starts an election");
                    }
                  },
                  [&](const Voted& reply) {
@@ -61,7 +61,7 @@ void Observer::on_send(const core::Send<Protocol>& sent) {
                  },
                  [&](const AppendEntries& request) {
                    if (!enter(request.term)) return;
-                   become(Role::leader, self_, "leads");
+                   become(Role::leader, self_, "leads the cluster");
                    commit_index_ = std::max(commit_index_, request.leader_commit);
                    Index index = request.prev_log_index;
                    for (const Entry& entry : request.entries) put(++index, entry);

@@ -142,11 +142,11 @@ test('what the first release stored still counts', async (context) => {
   }
 });
 
-test('"Continue" leads from session 10 to the design chapters and the later sessions', async (context) => {
+test('"Continue" leads from session 10 to the server, the design chapters and the later sessions', async (context) => {
   const done = ['consensus/06-state-machine.html'];
   const page = await front(context, { 'course-last-page': done[0], 'course-done': JSON.stringify(done) });
   const start = page.locator('.start a');
-  assert.equal(await start.innerText(), 'Continue: Design your own protocol');
+  assert.equal(await start.innerText(), 'Continue: From a core to a server');
   for (const [visited, next] of [
     [['design/02-your-own-store', 'design/sandbox', 'reference/glossary'], 'A store from an empty file'],
     [['overload/02-defenses'], 'Surviving overload'],

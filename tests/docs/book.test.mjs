@@ -31,3 +31,8 @@ test("each exercise's pages have its editor", () => {
     }
   }
 });
+
+test("no transcript starts an exercise in a fixed language, which would override the reader's choice", () => {
+  const hasFixedLanguage = (path) => /^\$ \.\/lab exercise start .*--in\b/m.test(readFileSync(path, 'utf8'));
+  assert.deepEqual(globSync('src/generated/*.txt').filter(hasFixedLanguage), []);
+});

@@ -122,7 +122,7 @@ test('a route shows its progress, and its pages lead along it until the reader l
   assert.deepEqual(trouble(page), []);
 });
 
-test('the links of the introduction lead to every session and design chapter, in order', async () => {
+test('the links of the introduction lead to every session, interlude and design chapter, in order', async () => {
   const page = await book.page();
   await visit(page, '/introduction.html');
   const linked = await page
@@ -131,7 +131,7 @@ test('the links of the introduction lead to every session and design chapter, in
   const rows = readFileSync(new URL('../../tools/book/sessions.txt', import.meta.url), 'utf8');
   const pages = rows
     .match(/^(session|between) .*$/gm)
-    .flatMap((row) => row.match(row.startsWith('session') ? /\S+(?=\.md)/g : /design\/\S+(?=\.md)/g))
+    .flatMap((row) => row.match(row.startsWith('session') ? /\S+(?=\.md)/g : /(consensus|design)\/\S+(?=\.md)/g))
     .map((name) => `/${name}.html`);
   const position = (path) => CHAPTERS.findIndex(({ url }) => url === path);
   assert.deepEqual(

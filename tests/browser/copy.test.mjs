@@ -8,6 +8,8 @@ import { open, visit } from './book.mjs';
 
 const CAPTURES = 'tools/book/captures';
 const CONTROL = 'fundamentals/03-queue-pattern'; // has a command that must be found
+// tests/compose and tests/small_host read these commands from the chapters, and run them.
+const RUN_ELSEWHERE = /^(docker compose |(python3|node) examples\/0[124]-)/;
 const commandsOf = (text) => text.split(/(?<!\\)\n/);
 
 test('every copied command of a chapter is one that a capture runs [chapter]', async (t) => {
@@ -32,7 +34,7 @@ test('every copied command of a chapter is one that a capture runs [chapter]', a
   assert.ok(copied.some((command) => command.includes('--work-ms')));
   const unchecked = copied.filter((command) => !executed.has(`run ${command}`));
   assert.deepEqual(
-    unchecked.filter((command) => !command.startsWith('docker compose ')),
+    unchecked.filter((command) => !RUN_ELSEWHERE.test(command)),
     [],
   );
 });

@@ -427,7 +427,7 @@ _STATE_AFTER = {TaskEnqueued: "pending", TaskReturned: "pending", TaskRetried: "
 
 
 class _Counts:
-    """The numbers for the dashboard and the metrics, derived from the records that a Broker logs."""
+    """The numbers for the dashboard, derived from the records that a Broker logs."""
 
     def __init__(self) -> None:
         self.queues: dict[str, dict[str, int]] = {}

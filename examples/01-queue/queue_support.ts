@@ -320,7 +320,7 @@ const STATE_AFTER = {
   lease_extended: "processing", task_failed: "failed", task_completed: "completed", task_dropped: "dropped",
 } as const;
 
-/** The numbers for the dashboard and the metrics, derived from the records that a Broker logs. */
+/** The numbers for the dashboard, derived from the records that a Broker logs. */
 class Counts {
   readonly #queues = new Map<string, typeof ZEROS>();
   readonly #tasks = new Map<number, { counts: typeof ZEROS; state: keyof typeof ZEROS; due: number }>();

@@ -281,7 +281,8 @@ function callingLine(): string {
 /** The line that declares this method. JavaScript cannot ask a function for its line, so this reads the file. */
 function lineOf(handler: string): string {
   const main = process.argv[1];
-  const source = process.env.LAB_BROWSER_SOURCE ?? process.getBuiltinModule("node:fs").readFileSync(main, "utf8");
+  const source: string =
+    process.env.LAB_BROWSER_SOURCE ?? process.getBuiltinModule("node:fs").readFileSync(main, "utf8");
   const declaration = new RegExp(`^\\s*(?:\\w+ )*${handler}\\s*[(=]`);
   const lines = source.split("\n").flatMap((line, index) => (declaration.test(line) ? [index + 1] : []));
   return lines.length === 1 ? `${main.split("/").at(-1)}:${lines[0]}` : "";

@@ -36,7 +36,7 @@ EVERYWHERE = [
 
 APT_GET = '''echo "apt-get $*" >>"$CALLS"
 case "$*" in *"{fails_on}"*) echo "{words}"; exit {status} ;; esac'''
-APT_CACHE = 'echo "{package}:"; echo "  Candidate: 99.1"'
+APT_CACHE = 'echo "$1" >>"$HOME/apt-cache-calls"; printf "%s:\\n  Candidate: 99.1\\n" "${@:2}"'
 
 
 class Machine(unittest.TestCase):

@@ -181,6 +181,11 @@ class Asking(Machine):
         self.assertIn("nothing was installed", shown)
         self.assertEqual(self.installs(), [])
 
+    def test_apt_is_asked_for_its_versions_once(self):
+        self.lab("up")
+        self.assertIn("python3-venv", self.installs()[0])
+        self.assertEqual((self.calls.parent / "apt-cache-calls").read_text(), "policy\n")
+
     def test_yes_goes_on(self):
         _, shown = self.at_terminal("y\n", "up")
         self.assertEqual(shown.count("[Y/n]"), 1)

@@ -10,10 +10,12 @@ JAMMY = "g++=4:11.2.0-1ubuntu1 cmake=3.22.1-1ubuntu1 python3=3.10.6-1~22.04 libb
 APT_GET = """echo "apt-get $*" >>"$CALLS"
 case $1 in update) : >"$HOME/lists" ;; *) exit 1 ;; esac"""
 APT_CACHE = """[ -e "$HOME/lists" ] || exit 0
-case $2 in libboost1.*) exit 0 ;; esac
-version=1
-for one in $VERSIONS; do [ "${one%=*}" != "$2" ] || version=${one#*=}; done
-echo "  Candidate: $version"
+for name in "${@:2}"; do
+  case $name in libboost1.*) version='(none)' ;; *) version=1 ;; esac
+  for one in $VERSIONS; do [ "${one%=*}" != "$name" ] || version=${one#*=}; done
+  echo "$name:"
+  echo "  Candidate: $version"
+done
 """
 
 

@@ -11,6 +11,7 @@ mkdir "$LAB_HOME/log"
 . "$LAB_ROOT/tools/setup/packages.sh"
 
 step "Reading Debian's package lists" apt_update || exit
+load_candidates
 install_packages "$@"
 [ -z "$(missing_rows "$@")" ] || fail "apt knows no package for: $(missing_rows "$@")"
 rm -rf "$LAB_HOME" /var/lib/apt/lists/*

@@ -18,14 +18,23 @@ rows_of() {
   done <"$LAB_ROOT/tools/setup/packages.txt"
 }
 
+names_in() { awk '/^[a-z]/ { print $2 }' | tr '|' '\n' | sed 's/>=.*//'; } # of the rows on standard input
+
 # load_installed ROWS: fills $installed with a line "name version" for each package that is there.
 load_installed() {
-  local names
-  names=$(printf '%s\n' "$1" | awk '{print $2}' | tr '|' '\n' | sed 's/>=.*//')
-  # shellcheck disable=SC2086  # a list of names
+  # shellcheck disable=SC2046  # a list of names
   installed=$(printf '\n'
-    dpkg-query -W -f='${db:Status-Abbrev}|${Package}|${Version}\n' $names 2>/dev/null |
+    dpkg-query -W -f='${db:Status-Abbrev}|${Package}|${Version}\n' $(printf '%s\n' "$1" | names_in) 2>/dev/null |
       sed -n 's/^ii *|\([^|]*\)|/\1 /p')
+}
+
+# Fills $candidates in the same form, for each package of packages.txt that apt can install. It asks for all of them at
+# once, because each call takes over a second where apt keeps no cache, as in a container.
+load_candidates() {
+  # shellcheck disable=SC2046  # a list of names
+  candidates=$(printf '\n'
+    LC_ALL=C apt-cache policy $(names_in <"$LAB_ROOT/tools/setup/packages.txt") 2>/dev/null |
+      awk '/^[^ ]/ { name = $1; sub(/:$/, "", name) } $1 == "Candidate:" && $2 != "(none)" { print name, $2 }')
 }
 
 fits() { # fits VERSION NAME[>=MINIMUM]
@@ -35,13 +44,13 @@ fits() { # fits VERSION NAME[>=MINIMUM]
   esac
 }
 
-installed_of() { # installed_of 'A|B>=1': prints the first that is installed and fits
+first_fitting() { # first_fitting 'A|B>=1' VERSIONS: prints the first package that has a fitting version in that list
   local name version rest="$1|"
   while [ -n "$rest" ]; do
     name=${rest%%|*} rest=${rest#*|}
-    case $installed in *"
+    case $2 in *"
 ${name%%>=*} "*) ;; *) continue ;; esac
-    version=${installed#*"
+    version=${2#*"
 ${name%%>=*} "}
     version=${version%%"
 "*}
@@ -50,16 +59,7 @@ ${name%%>=*} "}
   return 1
 }
 
-candidate_of() { # candidate_of 'A|B>=1': prints the first that apt can install and that fits
-  local name version rest="$1|"
-  while [ -n "$rest" ]; do
-    name=${rest%%|*} rest=${rest#*|}
-    version=$(LC_ALL=C apt-cache policy "${name%%>=*}" 2>/dev/null | sed -n 's/^ *Candidate: //p')
-    case $version in '' | '(none)') continue ;; esac
-    if fits "$version" "$name"; then printf '%s\n' "${name%%>=*}"; return 0; fi
-  done
-  return 1
-}
+candidate_of() { first_fitting "$1" "${candidates:-}"; } # after load_candidates
 
 has_toml() { python3 -c 'import tomllib' 2>/dev/null; } # Python 3.11, which ./lab exercise needs
 
@@ -97,7 +97,7 @@ missing_rows() {
   [ -n "$rows" ] || return 0
   have_apt && load_installed "$rows"
   printf '%s\n' "$rows" | while read -r set names probe why; do
-    installed_of "$names" >/dev/null && continue
+    first_fitting "$names" "$installed" >/dev/null && continue
     case $headers$probe in \<*) headers=" $(found_headers "$rows")" ;; esac
     passes "$probe" "$headers" || printf '%s %s %s %s\n' "$set" "$names" "$probe" "$why"
   done

@@ -40,6 +40,7 @@ apt_supplies() { # apt_supplies SET...
   find_root || { sudo_failed=1 && return 1; }
   step "Reading Debian's package lists" apt_update ||
     { is_current='' && say "  Continuing with the lists from before."; }
+  load_candidates
   apt_lacks=''
   while read -r _ names _; do
     candidate_of "$names" >/dev/null || apt_lacks="$apt_lacks ${names##*|}"

@@ -20,6 +20,7 @@ may_use_apt() { have_apt && [ -z "${apt_lacks:-}${sudo_failed:-}" ] && may_insta
 apt_may_suffice() { # apt_may_suffice ROWS
   local names
   have_apt && [ -z "${apt_lacks:-}" ] || return 1
+  load_candidates
   while read -r _ names _; do
     case $names in *'>='*) ;; *) continue ;; esac
     if ! candidate_of "$names" >/dev/null && candidate_of "${names%>=*}" >/dev/null; then

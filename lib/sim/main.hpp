@@ -70,6 +70,7 @@ Program program_of() {
   };
   program.run = run_plan<S>;
   program.run_until = run_plan_until<S>;
+#ifndef __wasm__  // no page calls these two, and they take a third of the time to compile
   program.search = [](std::uint32_t depth, const Settings& settings,
                       Transcript* transcript) -> std::expected<SearchResult, std::string> {
     auto options = with_settings<S>(S::smallest(), settings);
@@ -77,6 +78,7 @@ Program program_of() {
     return Search<S>(std::move(*options)).run(depth, transcript);
   };
   program.replay_trace = replay_trace<S>;
+#endif
   if constexpr (TellingSystem<S>) {
     program.subject = S::Teller::subject;
     program.tell = tell_plan<S>;

@@ -368,6 +368,7 @@ class Runner {
   }
 
   int replay_trace() const {
+    if (!program_.replay_trace) return refuse("--trace needs the native simulator: ./lab replay");
     const auto file = read_whole(*arguments_.trace);
     if (!file) return refuse(file.error());
     Transcript transcript(arguments_.json, to_stdout());
@@ -386,6 +387,7 @@ class Runner {
   }
 
   int search() const {
+    if (!program_.search) return refuse("--exhaustive needs the native simulator: ./lab sim");
     Transcript transcript(arguments_.json, to_stdout());
     const std::uint64_t start = real_milliseconds();
     const auto result = program_.search(*arguments_.exhaustive, arguments_.settings, &transcript);

@@ -87,7 +87,7 @@ struct Program {
   std::function<std::expected<RunResult, std::string>(const Plan& plan, Transcript* transcript,
                                                       Hashing hashing)>
       run;
-  /// `transcript` is told the way to a violation.
+  /// `transcript` is told the way to a violation. WebAssembly lacks this and `replay_trace`.
   std::function<std::expected<SearchResult, std::string>(
       std::uint32_t depth, const Settings& settings, Transcript* transcript)>
       search;

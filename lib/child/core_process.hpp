@@ -22,6 +22,10 @@ struct CoreOptions {
   bool new_process_after_crash = true;  // false: the same process gets the next `start` line
 };
 
+/// While this is set, a crashed core keeps its process whatever CoreOptions says. That is faster,
+/// but the core's global variables survive the crash.
+void reuse_processes(bool reuse);
+
 /// The processes, as they go from one life of a core to the next: starting takes an interpreter
 /// longer than a whole run.
 class CoreProcesses {

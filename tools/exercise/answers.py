@@ -15,6 +15,12 @@ from stages import CPP, ROOT
 BUILD = ROOT / "build" / "release"
 HOMES = BUILD / "exercises" / "programs"
 SHOWN_SUSPECTS = 3
+REUSE_PROCESS = "--reuse-process"  # see exercises/harness/main.cpp
+RESTARTING_HARNESSES = ("queue", "store", "chat")  # the others never restart a process during a seed
+
+
+def with_restarts(simulator: list[str]) -> list[str]:
+    return [word for word in simulator if word != REUSE_PROCESS]
 
 
 @dataclass(frozen=True)
@@ -78,13 +84,16 @@ class Answer:
         return found[:SHOWN_SUSPECTS]
 
     @property
+    def uses_support(self) -> bool:
+        return any(file.name in self.exercise.support for file in self.files)
+
+    @property
     def core(self) -> str:
         """The shell command that runs it as a process."""
         if self.is_compiled:
             return shlex.join(["exec", str(self.executable(self.program)), "core"])
-        uses_support = any(file.name in self.exercise.support for file in self.files)
         is_core = bool(self.exercise.node) or self.exercise.is_workload
-        return interpreters.command(self.folder / self.exercise.main, uses_support, is_core, self.stray_modules)
+        return interpreters.command(self.folder / self.exercise.main, self.uses_support, is_core, self.stray_modules)
 
     def command(self) -> list[str]:
         core = [] if self.is_compiled else ["--core", self.core]
@@ -97,7 +106,10 @@ class Answer:
 
     def simulator(self) -> list[str]:
         settings = [*self.exercise.solution.settings, *(f"plan={text}" for text in self.exercise.plans.values())]
-        return self.command() + [word for setting in settings for word in ("--set", setting)]
+        # Our support files make a new core at each `start` line. An answer with its own main loop may not.
+        may_reuse = not self.is_compiled and self.exercise.harness in RESTARTING_HARNESSES and self.uses_support
+        reuse = [REUSE_PROCESS] if may_reuse else []
+        return self.command() + reuse + [word for setting in settings for word in ("--set", setting)]
 
     def advisory_simulator(self) -> list[str]:
         return [*self.simulator(), "--advisory"]

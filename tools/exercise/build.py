@@ -19,7 +19,7 @@ import compiler_warnings
 import crashes
 import progress
 import sources
-from answers import BUILD, HOMES, Answer
+from answers import BUILD, HOMES, Answer, with_restarts
 from stages import ROOT
 
 ALONE = ROOT / "tools" / "setup" / "alone"  # no other ./lab builds there meanwhile
@@ -29,6 +29,7 @@ NEEDS_COMPILER = ("C++ answers need a source checkout with a compiler, and this 
 NO_SANITIZERS = ("note: the sanitizers do not work on this machine, so this check misses most undefined behavior.\n"
                  "      See src/reference/debugging.md.")
 STORY_LINES = 30
+RESTART_INTERVAL = 10  # exercises/harness/main.cpp runs every tenth seed with restarts
 HANG_SECONDS = 20  # of processor time, for the unit tests or one seed: then it is an endless loop
 
 
@@ -84,6 +85,10 @@ class Verdict:
     def others(self) -> list[str]:
         """What is no promise and wrong all the same: a run that crashed or hung, the contract."""
         return [checker for checker in self.first if checker not in self.broke]
+
+    def failing_seed(self) -> int | None:
+        crashed = re.match(r"seed (\d+): ", self.errors)
+        return int(crashed[1]) if crashed else min((int(run["seed"]) for run in self.first.values()), default=None)
 
 
 def is_prebuilt() -> bool:
@@ -267,6 +272,22 @@ def first_failure(words: str) -> str:
 
 
 def simulate(simulator: list[str], promises: int, first: int, last: int, *flags: str) -> Verdict:
+    """Reuses interpreters only to search for the first failure. A run with restarts must confirm that failure."""
+    restarting = with_restarts(simulator)
+    if simulator == restarting or "--first" not in flags:
+        return run_campaign(restarting, promises, first, last, *flags)
+    verdict = run_campaign(simulator, promises, first, last, *flags)
+    if (seed := verdict.failing_seed()) is None:
+        return verdict
+    seed = min([seed, *(int(run["seed"]) for run in verdict.first.values())])  # a promise may break before a crash
+    if seed % RESTART_INTERVAL == 0:
+        return verdict
+    confirmed = run_campaign(restarting, promises, seed, last, *flags)
+    confirmed.seeds += seed - first
+    return confirmed
+
+
+def run_campaign(simulator: list[str], promises: int, first: int, last: int, *flags: str) -> Verdict:
     asked = ["--promises", str(promises), "sim", "--seeds", f"{first}..{last}", "--json", *flags]
     done = subprocess.run(
         simulator + asked, cwd=ROOT, capture_output=True, text=True, errors="replace", check=False

@@ -101,13 +101,8 @@ def debug_line(exercise: Exercise, results: Results, unusual_seeds: range | None
     """That command finds the failure by itself, but only in the tests and the usual seeds."""
     name = exercise.name if commands.mine_shown == "my" else shlex.quote(str(commands.MINE / exercise.name))
     tests_pass = results.tests and results.tests.good
-    seed = failing_seed(results.verdict) if unusual_seeds and results.verdict and tests_pass else None
+    seed = results.verdict.failing_seed() if unusual_seeds and results.verdict and tests_pass else None
     return f"./lab exercise debug {name}{commands.step_flag(exercise)}" + ("" if seed is None else f" --seed {seed}")
-
-
-def failing_seed(verdict: build.Verdict) -> int | None:
-    crashed = re.match(r"seed (\d+): ", verdict.errors)
-    return int(crashed[1]) if crashed else int(first_run(verdict)["seed"]) if verdict.first else None
 
 
 def check_as_json(exercise: Exercise, seeds: range | None, extra_seeds: range | None) -> int:

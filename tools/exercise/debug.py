@@ -94,7 +94,7 @@ def first_failure(answer: Answer) -> Run:
         is_shrunk = run["checker"] != "hang" and not answer.exercise.is_investigation  # as in a check
         return (shrunk_run_of if is_shrunk else run_of)(answer, int(run["seed"]))
     if verdict.crashed:
-        return run_of(answer, check.failing_seed(verdict) or 0)
+        return run_of(answer, verdict.failing_seed() or 0)
     first = next(iter(tests_of(answer).values()), run_of(answer, 0))
     return Run(f"{first.title}, because nothing fails", first.command)
 

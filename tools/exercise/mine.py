@@ -7,7 +7,7 @@ from pathlib import Path
 import build
 import commands
 import stages
-from answers import BUILD, Answer
+from answers import BUILD, Answer, with_restarts
 from exercises import Exercise, read_exercises
 from workloads import RECORD
 
@@ -40,7 +40,8 @@ def make(exercise: Exercise | None, name: str, program: str, file: Path, system:
         return DOES_NOT_BUILD
     built.print_warnings(sys.stderr)
     simulator = [*answer.simulator(), "--promises", str(len(exercise.solution.keeps))] if exercise else answer.command()
-    words = {"sim": simulator, "broker": [str(BUILD / node), "--core", answer.core], "core": [answer.core]}
+    words = {"sim": with_restarts(simulator), "broker": [str(BUILD / node), "--core", answer.core],
+             "core": [answer.core]}
     file.write_text("".join(f"{word}\n" for word in words[program]))
     return 0
 

@@ -1,6 +1,6 @@
 // While ./lab up is still compiling: asks it for what this page is missing, and shows how far it is. That covers
 // playgrounds and editors (playground.js), and the dashboards that the page links to.
-/// <reference path="settings.js" />
+/// <reference path="progress.js" />
 // biome-ignore lint/correctness/noUnusedVariables: playground.js uses it
 const building = (() => {
   const { make, hasBuilder } = course;
@@ -13,6 +13,10 @@ const building = (() => {
   const FORWARDED =
     'This part is not built yet, and ./lab takes no requests from this host name. ' +
     `Run ./lab down, then LAB_ALLOW_HOSTS=${location.hostname} ./lab up.`;
+  const isInSession1 = progress.partOf(course.root + progress.page).startsWith('Session 1:');
+  const isFrontPage = document.querySelector('.hero') !== null;
+  // A reader of these pages is about to do the first exercise, so its checker and editor are requested in advance.
+  const upcoming = isFrontPage || isInSession1 ? ['session-1'] : [];
 
   /**
    * @typedef {object} Status
@@ -72,7 +76,7 @@ const building = (() => {
   async function request() {
     const entries = [...waiting].sort(([a], [b]) => Number(b === dialog) - Number(a === dialog));
     const wanted = new Set(entries.flatMap(([, { names }]) => names));
-    const body = [...wanted].filter((name) => !isUnavailable(name)).join(' ');
+    const body = [...wanted, ...upcoming].filter((name) => !isUnavailable(name)).join(' ');
     if (document.hidden || body === sent || body === '') return;
     const response = await fetch(ENDPOINT, { method: 'POST', body });
     rejection = response.ok ? '' : response.status === 403 ? FORWARDED : CANNOT_BUILD;
@@ -128,7 +132,7 @@ const building = (() => {
 
   async function update() {
     const mayBePending = links.length > 0 && (!status || Object.keys(status.pendingDashboards).length > 0);
-    if (waiting.size === 0 && !mayBePending) return;
+    if (waiting.size === 0 && !mayBePending) return request();
     const fresh = /** @type {Status} */ (await (await fetch(ENDPOINT)).json());
     status = fresh;
     followDashboards(fresh.pendingDashboards);

@@ -41,9 +41,9 @@ async function requested(page, builder, names) {
 
 test('the front page plays a recording, shows the progress, and swaps in its playground', TIMEOUT, async (context) => {
   const { page, builder } = await openWhileBuilding(context, '', ['playground.js', 'queue.wasm']);
-  await requested(page, builder, 'web:bundles');
+  await requested(page, builder, 'web:bundles session-1');
   builder.missing = ['queue.wasm'];
-  await requested(page, builder, 'web:queue');
+  await requested(page, builder, 'web:queue session-1');
   await page.getByRole('group', { name: 'Recording: Kill a worker' }).getByText('crashed').first().waitFor();
   await page.getByText('while ./lab compiles the store system: 3 of 12 steps, about 40 seconds left.').waitFor();
   builder.status.building = 'web:queue';
@@ -51,6 +51,11 @@ test('the front page plays a recording, shows the progress, and swaps in its pla
   builder.missing = [];
   await page.getByRole('button', { name: 'Kill Worker 1' }).waitFor();
   assert.equal(await page.locator('.building, [aria-label^=Recording]').count(), 0);
+});
+
+test('session 1 requests its first exercise before the reader scrolls to it', TIMEOUT, async (context) => {
+  const { page, builder } = await openWhileBuilding(context, 'fundamentals/02-message-passing.html', []);
+  await requested(page, builder, 'session-1');
 });
 
 test("a later session's playground shows its task, and what to do if its build fails", TIMEOUT, async (context) => {
@@ -82,10 +87,10 @@ test('under a forwarded host name, a page says how to allow it', TIMEOUT, async 
 
 test("a dashboard's link requests its system, and leads there once it runs", TIMEOUT, async (context) => {
   const { page, builder } = await openWhileBuilding(context, '', ['queue.wasm']);
-  await requested(page, builder, 'web:queue');
+  await requested(page, builder, 'web:queue session-1');
   await page.locator('a[href^="#dashboard"]').click();
   await page.getByRole('dialog').getByText('3 of 12 steps').waitFor();
-  await requested(page, builder, 'queue web:queue');
+  await requested(page, builder, 'queue web:queue session-1');
   builder.status.pendingDashboards = {};
   await page.waitForURL('http://127.0.0.1:4100/');
 });

@@ -203,6 +203,14 @@ class Builds(unittest.TestCase):
         self.assertTrue((self.build / "judge").exists())
         self.assertEqual(self.begun("web-late"), 1)
 
+    def test_a_requested_checker_goes_before_the_other_systems_in_this_run_only(self):
+        self.may("one")
+        self.up_with_book("first", "judge")
+        wait_for(lambda: self.begun("judge"), "the checker")
+        self.assertFalse((self.build / "two").exists())
+        self.lab("down")
+        self.assertFalse((self.root / ".lab/run/requested").exists())
+
     def test_a_part_that_fails_is_reported_and_holds_up_nothing(self):
         self.may("web-front")
         (self.build / "web-front.wrong").touch()

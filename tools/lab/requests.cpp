@@ -14,4 +14,9 @@ void BuildRequests::refresh() {
   changed_ = std::chrono::steady_clock::now();
 }
 
+void BuildRequests::discard() const {
+  std::error_code error;
+  std::filesystem::remove(file_, error);
+}
+
 }  // namespace lab

@@ -21,7 +21,10 @@ class BuildRequests {
   // Reads the file again. A missing file has no requests.
   void refresh();
 
-  // Systems, and parts of the site.
+  // Deletes the file, so that the pages of this run do not decide the order of the next run.
+  void discard() const;
+
+  // Systems, targets of their `build_ahead`, and parts of the site.
   const std::vector<std::string>& names() const { return names_; }
   // When refresh() last found a difference.
   std::chrono::steady_clock::time_point changed() const { return changed_; }

@@ -49,6 +49,7 @@ Supervisor::Supervisor(Paths paths, ControlServer control, Fd owner)
 void Supervisor::run() {
   save();
   while (!stopping_ || !systems_.empty() || builder_) turn();
+  requests_.discard();
 }
 
 // ---- The loop -----------------------------------------------------------------------------------
@@ -272,7 +273,12 @@ std::vector<std::string> Supervisor::most_urgent() const {
       (next->asked > requests_.changed() || std::ranges::all_of(next->spec.programs, exists)))
     return next->spec.programs;
   for (const std::string& name : requests_.names()) {
-    if (name.starts_with(site_prefix) && !attempted_.contains(name)) return {name};
+    const auto builds_it_ahead = [&](const System& one) {
+      return std::ranges::count(one.spec.soon, name) > 0;
+    };
+    const bool is_target =
+        name.starts_with(site_prefix) || std::ranges::any_of(systems_, builds_it_ahead);
+    if (is_target && !attempted_.contains(name)) return {name};
     const System* system = system_named(name);
     if (system != nullptr && system->stage == Stage::build) return system->spec.programs;
   }

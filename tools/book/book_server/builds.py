@@ -12,6 +12,9 @@ from typing import Any
 
 SITE = "web:"  # before a part of web/build
 BUNDLES = f"{SITE}bundles"
+SESSION_1 = "session-1"  # a page requests the following under this name
+SESSION_1_BUILDS = [BUNDLES, f"{SITE}queue", "queue", "exercise_queue", "crash_trace"]
+SESSION_1_EDITOR = [f"{SITE}languages", f"{SITE}exercise:hand-out"]
 STEPS = re.compile(r"(\d+) of (\d+)$|^\[(\d+)/(\d+)\]")  # as ./lab status or Ninja prints them
 # Until a build has shown its own pace, it is assumed to have taken so many steps in so many seconds.
 ASSUMED_STEPS = 6
@@ -45,7 +48,7 @@ class Builds:
         """The systems, and the parts that web/build has listed."""
         listed = self._root / "src/web/parts.json"
         parts = json.loads(listed.read_text(encoding="utf-8")) if listed.exists() else []
-        return {*self._systems, BUNDLES, *(SITE + part for part in parts)}
+        return {*self._systems, SESSION_1, BUNDLES, *(SITE + part for part in parts)}
 
     def request(self, names: list[str]) -> None:
         """Moves these to the front of the queue."""
@@ -53,10 +56,9 @@ class Builds:
             self._write([*names, *self._requested()])
 
     def add_defaults(self) -> None:
-        """Without a reader, the first system comes first, and then the front page's playground."""
-        first = self._systems[0]
+        """With no page open, the systems come before any playground."""
         with self._lock:
-            self._write([*self._requested(), first, BUNDLES, SITE + first])
+            self._write([*self._requested(), *self._systems, SESSION_1])
 
     def status(self) -> dict[str, Any]:
         lab = self._ask_lab()
@@ -68,17 +70,22 @@ class Builds:
             "building": name,
             "progress": self._progress(name, line),
             "failed": lab.get("failed_builds", []),
-            "lacksEditors": (self._root / ".lab/toolchain").exists(),  # as in web/site/index.ts
+            "lacksEditors": self._lacks_editors(),
             "pendingDashboards": {port: system for port, system in self._dashboards.items() if system in pending},
         }
+
+    def _lacks_editors(self) -> bool:
+        return (self._root / ".lab/toolchain").exists()  # as in web/site/index.ts
 
     def _requested(self) -> list[str]:
         return self._requests.read_text(encoding="utf-8").split() if self._requests.exists() else []
 
     def _write(self, names: list[str]) -> None:
+        session_1 = SESSION_1_BUILDS + ([] if self._lacks_editors() else SESSION_1_EDITOR)
+        builds = [build for name in names for build in (session_1 if name == SESSION_1 else [name])]
         self._requests.parent.mkdir(parents=True, exist_ok=True)
         draft = self._requests.with_suffix(".new")
-        draft.write_text("".join(f"{name}\n" for name in dict.fromkeys(names)), encoding="utf-8")
+        draft.write_text("".join(f"{name}\n" for name in dict.fromkeys(builds)), encoding="utf-8")
         draft.replace(self._requests)
 
     def _ask_lab(self) -> dict[str, Any]:

@@ -69,7 +69,19 @@ class Server(unittest.TestCase):
         self.assertEqual(self.request("web:exercise:raft web:queue"), 202)
         self.builds.add_defaults()
         self.assertEqual(self.request("store"), 202)
-        self.assertEqual(self.requested(), ["store", "web:exercise:raft", "web:queue", "queue", "web:bundles"])
+        self.assertEqual(self.requested()[:5], ["store", "web:exercise:raft", "web:queue", "queue", "web:bundles"])
+
+    def test_the_systems_come_first_until_a_page_of_session_1_opens(self):
+        self.builds.add_defaults()
+        self.assertEqual(self.requested()[:4], ["queue", "store", "web:bundles", "web:queue"])
+        self.assertEqual(self.request("session-1"), 202)
+        order = ["web:queue", "queue", "exercise_queue", "web:exercise:hand-out", "store"]
+        self.assertEqual([name for name in self.requested() if name in order], order)
+
+    def test_session_1_omits_an_editor_that_the_toolchain_cannot_build(self):
+        self.write(".lab/toolchain/bin/g++", "")
+        self.request("session-1")
+        self.assertEqual([name for name in self.requested() if "exercise" in name], ["exercise_queue"])
 
     def test_only_known_names_are_accepted(self):
         for names in ("queue chat", "web:", "web:--help", "web:store", "queue;true", b"\xff", "queue " * 400):

@@ -15,6 +15,7 @@ export const SAMPLE = process.env.SAMPLE; // a book of one chapter: sample/
 export const SHOTS = process.env.SHOTS;
 export const THEMES = ['light', 'rust', 'coal', 'navy', 'ayu'];
 
+const READABLE_PX = 12;
 const AXE = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
 const FLAGS = [
   '--no-sandbox',
@@ -34,6 +35,11 @@ export const CHAPTERS = [
 
 /** Those that the tests with [chapter] in their names are to open. */
 export const CHOSEN = CHAPTERS.filter(({ url }) => isChosen(url.slice(1).replace(/html$/, 'md')));
+
+export const hasDiagram = ({ url }) => readFileSync(path.join(BOOK, url), 'utf8').includes('language-mermaid');
+
+/** At most `count` of these chapters, spread evenly over the book. */
+export const sampleOf = (chapters, count) => chapters.filter((_, index) => (index * count) % chapters.length < count);
 
 /** The book, or what else stands in `folder`; `extra` as in serve(). */
 export async function open(extra = {}, folder = BOOK) {
@@ -65,7 +71,7 @@ export async function openAt(origin, stop) {
       page.seen = watch(page, at);
       return page;
     },
-    /** An open dashboard keeps polling, which slows down the tests that follow. */
+    /** An open dashboard or playground keeps running, which slows down the tests that follow. */
     closePages: () => Promise.all(browser.contexts().map((context) => context.close())),
     async close() {
       await browser.close();
@@ -188,6 +194,24 @@ export async function undrawn(page) {
     return [...left, ...bad.map((picture) => `drawn badly: ${picture.outerHTML.slice(0, 200)}`)];
   });
 }
+
+/** Diagrams with text that is too small, in px on the screen. */
+export const tooSmall = (page) =>
+  page.evaluate(
+    (readable) =>
+      [...document.querySelectorAll('.diagram')].flatMap((picture) => {
+        const sizes = [...picture.querySelectorAll('text, foreignObject p, foreignObject span')]
+          .filter((element) => element.textContent.trim())
+          .map((element) => {
+            const box = element.closest('text, foreignObject');
+            const { a, b } = box.getScreenCTM();
+            return parseFloat(getComputedStyle(element).fontSize) * Math.hypot(a, b);
+          });
+        const smallest = Math.min(...sizes);
+        return smallest < readable ? [`${picture.ariaLabel}: ${smallest.toFixed(1)} px`] : [];
+      }),
+    READABLE_PX,
+  );
 
 export async function shot(page, name) {
   await page.screenshot({ path: path.join(SHOTS, `${name}.png`), fullPage: true });

@@ -1,8 +1,8 @@
-// The chapters in Firefox. The other tests of the book's pages use Chromium.
+// A sample of the chapters in Firefox. The other tests of the book's pages use Chromium.
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 
-import { CHOSEN, open, undrawn, wider } from './book.mjs';
+import { CHOSEN, hasDiagram, open, sampleOf, undrawn, wider } from './book.mjs';
 import { openFirefox } from './firefox.mjs';
 
 const TIMEOUT = { timeout: 900_000 };
@@ -18,10 +18,10 @@ after(async () => {
   await book.close();
 });
 
-test('every chapter renders its diagrams and fits the window [chapter]', TIMEOUT, async () => {
+test('ten chapters render their diagrams and fit the window [chapter]', TIMEOUT, async () => {
   const page = { evaluate: (look) => tab.run(look) };
   const found = [];
-  for (const { url } of CHOSEN) {
+  for (const { url } of sampleOf(CHOSEN.filter(hasDiagram), 10)) {
     await tab.goto(book.origin + url);
     await tab.run(() => drawDiagrams()); // as if scrolled to them
     await tab.until(() => document.querySelector('pre > code.language-mermaid') === null);

@@ -1,6 +1,6 @@
 // The book without a mouse.
 import assert from 'node:assert/strict';
-import { after, before, test } from 'node:test';
+import { after, afterEach, before, test } from 'node:test';
 
 import { CHAPTERS, THEMES, open, tabTo, trouble, visit } from './book.mjs';
 
@@ -8,6 +8,7 @@ let book;
 before(async () => {
   book = await open();
 });
+afterEach(() => book.closePages());
 after(async () => {
   await book.close();
 });

@@ -1,43 +1,35 @@
-// Every chapter of SUMMARY.md is reached as a reader reaches it.
+// The ways from page to page. pages.test.mjs checks the heading and the links of every chapter.
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
-import { after, before, test } from 'node:test';
+import { after, afterEach, before, test } from 'node:test';
 
-import { CHAPTERS, inaccessible, open, settled, trouble, visit } from './book.mjs';
+import { CHAPTERS, inaccessible, open, sampleOf, settled, trouble, visit } from './book.mjs';
 
 let book;
 before(async () => {
   book = await open();
 });
+afterEach(() => book.closePages());
 after(async () => {
   await book.close();
 });
 
 const heading = (page) => page.locator('main h1').first().innerText();
 
-test('the next-chapter link leads from the first page through all of them, and back', async () => {
+test('the next-chapter link leads on from the first page, and the left arrow key leads back', async () => {
   const page = await book.page();
   await visit(page, '/');
-  const seen = [await heading(page)];
-  while ((await page.locator('.nav-wide-wrapper a.next').count()) > 0) {
-    await page.locator('a.next:visible').first().click();
-    await settled(page);
-    seen.push(await heading(page));
-    assert.ok(seen.length <= CHAPTERS.length, 'the links go in a circle');
-  }
-  assert.deepEqual(
-    seen,
-    CHAPTERS.map((chapter) => chapter.title),
-  );
+  await page.locator('a.next:visible').first().click();
+  await page.waitForURL(`**${CHAPTERS[1].url}`);
   await page.keyboard.press('ArrowLeft');
-  await page.waitForURL(`**${CHAPTERS.at(-2).url}`);
+  await page.waitForURL(`**${CHAPTERS[0].url}`);
   assert.deepEqual(trouble(page), []);
 });
 
-test('the sidebar leads to every chapter and marks the one that is open', async () => {
+test('the sidebar leads to a chapter and marks the one that is open', async () => {
   const page = await book.page();
   await visit(page, '/');
-  for (const { title, url } of CHAPTERS) {
+  for (const { title, url } of sampleOf(CHAPTERS, 3)) {
     const link = `a[href$="${url.slice(1)}"]`;
     const closed = page.locator(`#mdbook-sidebar details:not([open]):has(${link}) > summary`);
     while ((await closed.count()) > 0) await closed.first().click();

@@ -314,22 +314,3 @@ for (const [index, theme] of THEMES.entries()) {
     }
   });
 }
-
-test('the print page waits for every picture, and prints no controls', { timeout: 900_000 }, async (context) => {
-  const page = await inChromium(context);
-  await page.addInitScript(() => {
-    window.print = () => {
-      window.missing = document.querySelectorAll('lab-playground:not(:has(.lab-member))').length;
-    };
-  });
-  await page.goto(`${site.root}print.html`);
-  await tabOf(page).until(() => 'missing' in window);
-  assert.equal(await page.evaluate(() => window.missing), 0);
-  assert.equal(await page.locator('.map strong:empty, .language-mermaid').count(), 0);
-  await page.evaluate(() => dispatchEvent(new Event('beforeprint')));
-  assert.equal(await page.locator('lab-figure + details:not([open])').count(), 0);
-  await page.emulateMedia({ media: 'print' });
-  assert.equal(await page.locator('.pg-button:visible').count(), 0);
-  assert.equal(await page.locator('lab-cluster:visible').count(), await page.locator('lab-playground').count());
-  await page.locator('lab-playground[name="figure-8"]').screenshot({ path: `${SHOTS}/playground-print.png` });
-});

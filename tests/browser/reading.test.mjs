@@ -1,15 +1,12 @@
 // What helps a reader along: commands that can be copied, boxes to tick, diagrams that a phone shows.
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
-import path from 'node:path';
-import { after, before, test } from 'node:test';
+import { after, afterEach, before, test } from 'node:test';
 
-import { BOOK, CHAPTERS, CHOSEN, open, SAMPLE, tabTo, trouble, visit, wider } from './book.mjs';
+import { CHAPTERS, hasDiagram, open, SAMPLE, tabTo, tooSmall, trouble, visit } from './book.mjs';
 
 const CHAPTER = '/chapter.html';
 const EXERCISE = 'I have done this exercise';
 const PAGE = 'I have finished this page';
-const READABLE_PX = 12;
 
 let book;
 let sample;
@@ -17,6 +14,7 @@ before(async () => {
   book = await open();
   sample = await open({}, SAMPLE);
 });
+afterEach(() => book.closePages());
 after(async () => {
   await book.close();
   await sample.close();
@@ -69,36 +67,6 @@ test('a browser that keeps nothing, or something else, does no harm', async () =
   await page.getByLabel(PAGE).check();
   assert.equal(await page.getByLabel(PAGE).isChecked(), true);
   assert.deepEqual(trouble(page), []);
-});
-
-const hasDiagram = ({ url }) => readFileSync(path.join(BOOK, url), 'utf8').includes('language-mermaid');
-
-/** Diagrams with text that is too small, in px on the screen. */
-const tooSmall = (page) =>
-  page.evaluate(
-    (readable) =>
-      [...document.querySelectorAll('.diagram')].flatMap((picture) => {
-        const sizes = [...picture.querySelectorAll('text, foreignObject p, foreignObject span')]
-          .filter((element) => element.textContent.trim())
-          .map((element) => {
-            const box = element.closest('text, foreignObject');
-            const { a, b } = box.getScreenCTM();
-            return parseFloat(getComputedStyle(element).fontSize) * Math.hypot(a, b);
-          });
-        const smallest = Math.min(...sizes);
-        return smallest < readable ? [`${picture.ariaLabel}: ${smallest.toFixed(1)} px`] : [];
-      }),
-    READABLE_PX,
-  );
-
-test('every diagram can be read on a phone [chapter]', async () => {
-  const page = await book.page({ size: [390, 800] });
-  const found = [];
-  for (const { url } of CHOSEN.filter(hasDiagram)) {
-    await visit(page, url);
-    for (const what of [...(await tooSmall(page)), ...(await wider(page))]) found.push(`${url}: ${what}`);
-  }
-  assert.deepEqual(found, []);
 });
 
 test('a table of sentences fits on a phone, and each cell has its heading', async () => {

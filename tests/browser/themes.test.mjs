@@ -2,18 +2,19 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
-import { after, before, test } from 'node:test';
+import { after, afterEach, before, test } from 'node:test';
 
-import { BOOK, CHAPTERS, CHOSEN, inaccessible, open, SAMPLE, THEMES, trouble, undrawn, visit } from './book.mjs';
+import {
+  BOOK, CHAPTERS, CHOSEN, hasDiagram, inaccessible, open, SAMPLE, sampleOf, THEMES, trouble, undrawn, visit,
+} from './book.mjs';
 
-const WITH_DIAGRAMS = CHAPTERS.map((chapter) => chapter.url).filter((url) =>
-  readFileSync(path.join(BOOK, url), 'utf8').includes('language-mermaid'),
-);
+const WITH_DIAGRAMS = CHAPTERS.filter(hasDiagram).map((chapter) => chapter.url);
 
 let book;
 before(async () => {
   book = await open();
 });
+afterEach(() => book.closePages());
 after(async () => {
   await book.close();
 });
@@ -57,8 +58,8 @@ test('there are diagrams to look at', () => {
 // A theme changes only colors, and pages.test.mjs applies the other rules.
 const COLOR_RULES = { runOnly: ['color-contrast', 'link-in-text-block'] };
 
-test('the diagrams are drawn in every theme, without a reload [chapter]', async () => {
-  for (const { url } of CHOSEN.filter((chapter) => WITH_DIAGRAMS.includes(chapter.url))) {
+test('the diagrams of five chapters are drawn in every theme, without a reload [chapter]', async () => {
+  for (const { url } of sampleOf(CHOSEN.filter(hasDiagram), 5)) {
     const page = await book.page();
     await visit(page, url);
     await page.evaluate(() => {

@@ -37,9 +37,8 @@ BUILDS = (
     Build("debug", "g++, assertions on", (GXX,)),
     Build("release", "g++, optimized", (GXX,)),
     Build("asan", "another memory layout, undefined behaviour stops", (CLANG,)),
-    Build("clang", "another compiler: another order of arguments", (CLANG,)),
     Build("arm64", "plain char is unsigned", (ARM_GXX, QEMU)),
-    Build("wasm", "32-bit size_t and long, libc++", (WASM_CLANG, NODE), ".wasm"),
+    Build("wasm", "clang's order of arguments, 32-bit size_t and long, libc++", (WASM_CLANG, NODE), ".wasm"),
 )
 
 

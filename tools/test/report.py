@@ -23,6 +23,10 @@ def counted(number: int, noun: str) -> str:
     return f"{number} {noun}{'' if number == 1 else 's'}"
 
 
+def times_of(seconds: float, processor_seconds: float) -> str:
+    return f"{duration(seconds):>12} {duration(processor_seconds):>12} CPU"
+
+
 def show_start(part: Part) -> None:
     say(f"{painted(part.label, BOLD)}: {part.about} ...")
 
@@ -30,7 +34,7 @@ def show_start(part: Part) -> None:
 def show_outcome(outcome: Outcome) -> None:
     verdict = f"{outcome.verdict:<8}" if outcome.verdict == "passed" else painted(f"{outcome.verdict:<8}", RED)
     detail = printable(outcome.reason) or (counted(outcome.tests, "test") if outcome.tests else "")
-    say(f"  {outcome.part.label:<14} {verdict} {duration(outcome.seconds):>12}  {detail}")
+    say(f"  {outcome.part.label:<14} {verdict} {times_of(outcome.seconds, outcome.processor_seconds)}  {detail}")
 
 
 def show_failure(part: Part) -> None:
@@ -45,7 +49,8 @@ def show_summary(outcomes: list[Outcome], has_forbidden_skip: bool, seconds: flo
         for name, reason in outcome.skipped_tests.items():
             print(printable(f"    skipped {name}: {reason}"))
     tests = counted(sum(outcome.tests for outcome in outcomes), "test")
-    print(f"  {'together':<23} {duration(seconds):>12}  {tests} in {counted(len(outcomes), 'part')}")
+    times = times_of(seconds, sum(outcome.processor_seconds for outcome in outcomes))
+    print(f"  {'together':<23} {times}  {tests} in {counted(len(outcomes), 'part')}")
     if outcomes and all(outcome.part.quick for outcome in outcomes):
         print("To check more, with sanitizers, linters and a browser: ./lab test --required")
     if has_forbidden_skip:
@@ -62,8 +67,9 @@ def show_list(parts: list[Part], results: Results | None) -> None:
 
     def show_row(label: str, part: Part, text: str) -> None:
         latest = [result for unit in part.units() if results and (result := results.latest(unit))]
-        took = duration(sum(result.seconds for result in latest)) if len(latest) == len(part.units()) else ""
-        print(f"  {label:<16} {state_of(part):<9} {took:>12}  {printable(text)}".rstrip())
+        times = times_of(sum(one.seconds for one in latest), sum(one.processor_seconds for one in latest))
+        took = times if len(latest) == len(part.units()) else ""
+        print(f"  {label:<16} {state_of(part):<9} {took:>{len(times)}}  {printable(text)}".rstrip())
 
     def reason_of(part: Part) -> str:
         current = [results.current(unit) for unit in part.units()] if results else []

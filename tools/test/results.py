@@ -19,6 +19,7 @@ class Result:
     reason: str
     seconds: float
     ended_at: float
+    processor_seconds: float = 0
 
 
 class Results:
@@ -64,7 +65,9 @@ class Results:
         if verdict == "passed" and outcome.skipped_tests:
             verdict, reason = "skipped", "; ".join(sorted(set(outcome.skipped_tests.values())))
         units = outcome.part.units()
-        text = json.dumps(asdict(Result(verdict, reason, outcome.seconds / max(1, len(units)), time.time())))
+        share = 1 / max(1, len(units))
+        result = Result(verdict, reason, outcome.seconds * share, time.time(), outcome.processor_seconds * share)
+        text = json.dumps(asdict(result))
         is_unchanged = self.fingerprints(outcome.part) == fingerprints
         for one, fingerprint in zip(units, fingerprints, strict=True):
             self._cache.put(hash_of(one.label), text)

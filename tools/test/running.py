@@ -2,6 +2,7 @@
 
 import contextlib
 import os
+import resource
 import signal
 import subprocess
 import threading
@@ -15,6 +16,7 @@ from progress import Progress, last_lines
 
 SKIPPED_STATUS = 77
 JOBS = str(os.cpu_count() or 1)
+POLL_S = 0.05
 CLEANUP_S = 30  # for a stopped command to remove its containers, mounts and servers
 interrupted = threading.Event()  # Ctrl-C reaches only the main thread, which tells the others through this
 
@@ -25,6 +27,7 @@ class Outcome:
     verdict: str = "passed"  # or failed, or skipped
     reason: str = ""  # why it was skipped, or which command failed
     seconds: float = 0
+    processor_seconds: float = 0
     tests: int = 0
     out_of_time: bool = False
     skipped_tests: dict[str, str] = field(default_factory=dict)  # the reason for each name
@@ -52,12 +55,24 @@ def stop(process: "subprocess.Popen[bytes]") -> None:
         process.wait()
 
 
+def wait_a_second(process: "subprocess.Popen[bytes]") -> resource.struct_rusage | None:
+    """Once it has exited, returns what it and its children have used, which Popen.wait() would discard."""
+    for _ in range(round(1 / POLL_S)):
+        pid, status, usage = os.wait4(process.pid, os.WNOHANG)
+        if pid:
+            process.returncode = os.waitstatus_to_exitcode(status)
+            return usage
+        time.sleep(POLL_S)
+    return None
+
+
 def as_typed(command: list[str]) -> str:
     return " ".join(command).strip().replace("{lab}", "./lab").replace("{jobs}", JOBS)
 
 
-def run_command(command: list[str], part: Part, progress: Progress, deadline: float) -> int | None:
-    """Returns its exit status, or None if it was stopped at the deadline."""
+def run_command(command: list[str], outcome: Outcome, progress: Progress, deadline: float) -> int | None:
+    """Adds its processor time to `outcome`. Returns its exit status, or None if it was stopped at the deadline."""
+    part = outcome.part
     values = {"{lab}": os.path.abspath("build/release/tools/lab/lab"), "{jobs}": JOBS}
     words = [values.get(word, word) for word in command]
     environment = os.environ | {"LAB_SKIPS": str(skips_of(part))}
@@ -71,9 +86,9 @@ def run_command(command: list[str], part: Part, progress: Progress, deadline: fl
             return 127
     try:
         while time.monotonic() < deadline:
-            with contextlib.suppress(subprocess.TimeoutExpired):
-                status = process.wait(1)
-                return status if status >= 0 else 128 - status
+            if usage := wait_a_second(process):
+                outcome.processor_seconds += usage.ru_utime + usage.ru_stime
+                return process.returncode if process.returncode >= 0 else 128 - process.returncode
             if interrupted.is_set():
                 raise KeyboardInterrupt
             progress.show(as_typed(command))
@@ -93,7 +108,7 @@ def run_part(part: Part, since: str, deadline: float) -> Outcome:
     progress = Progress(part.name, log)
     for command in part.command_lines(since):
         size_before = log.stat().st_size
-        status = run_command(command, part, progress, deadline)
+        status = run_command(command, outcome, progress, deadline)
         outcome.tests += tests_in(last_lines(log, log.stat().st_size - size_before))
         if status is None:
             outcome.verdict, outcome.out_of_time = "skipped", True

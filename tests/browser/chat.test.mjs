@@ -345,9 +345,42 @@ test('a long paste is sent whole, or rejected visibly and kept', async () => {
     await page.keyboard.press('Enter');
     await acknowledged(page);
     assert.match(await page.getByRole('alert').textContent(), size > 4000 ? /too long/ : /^$/);
+    assert.equal((await page.getByLabel('Your message').inputValue()).length, size > 4000 ? size : 0);
+    await page.getByLabel('Your message').clear();
   }
   assert.deepEqual(await all(page), ['x'.repeat(3000), 'x'.repeat(5000)]);
-  assert.equal((await page.getByLabel('Your message').inputValue()).length, 70000);
+});
+
+test('each room keeps its draft, and Shift-Enter breaks a line', async () => {
+  const page = await comeIn('Ann', ONE);
+  await enter(page, 'drafts');
+  for (const key of ['a', 'Shift+Enter', 'b']) await page.keyboard.press(key);
+  await enter(page, 'darkroom');
+  assert.equal(await page.getByLabel('Your message').inputValue(), '');
+  await enter(page, 'drafts');
+  await page.keyboard.press('Enter');
+  await hasOnly(page, 'a\nb');
+  for (const room of ['darkroom', 'drafts']) await enter(page, room);
+  assert.equal(await page.getByLabel('Your message').inputValue(), '');
+});
+
+test('after scrolling up, new messages are announced, and sending returns to the end', async () => {
+  const [ann, bob] = [await comeIn('Ann', ONE), await comeIn('Bob', TWO)];
+  for (const page of [ann, bob]) await enter(page, 'scrolled');
+  await say(ann, 'line\n'.repeat(100));
+  await acknowledged(ann);
+  const log = await ann.getByRole('log').elementHandle();
+  const atEnd = () => ann.waitForFunction((one) => one.scrollHeight - one.scrollTop - one.clientHeight < 2, log);
+  const notice = ann.getByRole('button', { name: '1 new message below' });
+  for (const leave of [() => notice.click(), () => say(ann, 'back')]) {
+    await atEnd();
+    await log.evaluate((one) => one.scrollTo(0, 0));
+    await say(bob, 'hello');
+    await notice.waitFor();
+    await leave();
+    await notice.waitFor({ state: 'hidden' });
+  }
+  await atEnd();
 });
 
 test('a new message runs no more code in a long list than in a short one, and keeps the scroll position', async () => {

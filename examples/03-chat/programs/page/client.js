@@ -6,6 +6,7 @@ import { Members, showRooms, showSecondUser, watchSurroundings } from './sidebar
 import { bytesOf, Talk } from './talk.js';
 
 const MAX_NAME_BYTES = 64;
+const IME_KEY_CODE = 229; // Safari's only sign that Enter confirms a word of an input method
 
 let talk;
 let current; // the name of the room that is shown
@@ -34,7 +35,7 @@ function experiments() {
   return [
     {
       title: 'Kill your server',
-      text: 'Keep writing as both users. In which order do the messages appear afterward?',
+      text: 'First open a second user, under Members. Keep writing as both. In which order do the messages appear?',
       steps: [['kill', own], ['restart', own]],
     },
     {
@@ -81,7 +82,7 @@ function setText(node, text) {
 function addRoom(name, pending = []) {
   const list = new MessageList(name, talk.name, () => loadOlder(name, list));
   $('messages').append(list.element);
-  views.set(name, { list, unread: 0, members: new Members() });
+  views.set(name, { list, unread: 0, draft: '', members: new Members() });
   talk.enter(name, pending);
 }
 
@@ -89,12 +90,22 @@ function addRoom(name, pending = []) {
 function showRoom(name) {
   if (name && !views.has(name)) addRoom(name);
   current = name;
+  setDraft(views.get(name)?.draft ?? '');
   for (const [other, { list }] of views) list.element.hidden = other !== name;
   if (name) views.get(name).unread = 0;
   draw();
   $('rooms').querySelector('[aria-current=true]')?.scrollIntoView({ block: 'nearest' });
   page.save();
-  $(name ? 'say' : 'go-to').querySelector('input').focus();
+  $(name ? 'say' : 'go-to').elements[0].focus();
+}
+
+/** Of the current room. The field grows with its text. */
+function setDraft(text) {
+  const field = $('draft');
+  if (field.value !== text) field.value = text;
+  if (current) views.get(current).draft = text;
+  field.style.height = '';
+  if (text) field.style.height = `${field.scrollHeight + field.offsetHeight - field.clientHeight}px`;
 }
 
 async function loadOlder(name, list) {
@@ -122,6 +133,11 @@ const page = {
   settled(room, message, failure) {
     views.get(room.name).list.settle(message, failure);
     if (failure) page.error(failure);
+  },
+  refused({ name }, { text }) {
+    const view = views.get(name);
+    view.draft = view.draft ? `${text}\n${view.draft}` : text; // before anything that the user has typed since
+    if (name === current) setDraft(view.draft);
   },
   message(room, message, isNew) {
     const view = views.get(room.name);
@@ -185,7 +201,7 @@ function savedSession() {
 function onForm(id, submit) {
   $(id).addEventListener('submit', (event) => {
     event.preventDefault();
-    const input = $(id).querySelector('input');
+    const input = $(id).elements[0];
     page.error('');
     const error = input.value.trim() && submit(input.value.replace(/\p{Surrogate}/gu, '\ufffd'));
     if (error) page.error(error);
@@ -201,7 +217,17 @@ const startAs = withName((name) => start({ name, rooms: [], current: link.get('r
 
 onForm('come-in', startAs);
 onForm('go-to', withName(showRoom));
-onForm('say', (text) => (current ? talk.say(talk.rooms.get(current), text) : 'Not sent: join a room first.'));
+onForm('say', (text) => {
+  if (!current) return 'Not sent: join a room first.';
+  views.get(current).list.scrollToEnd();
+  return talk.say(talk.rooms.get(current), text);
+});
+for (const type of ['input', 'submit']) $('say').addEventListener(type, () => setDraft($('draft').value));
+$('draft').onkeydown = (event) => {
+  if (event.key !== 'Enter' || event.shiftKey || event.isComposing || event.keyCode === IME_KEY_CODE) return;
+  event.preventDefault();
+  $('say').requestSubmit();
+};
 $('leave').onclick = () => talk.leave(talk.rooms.get(current));
 
 $('no-script').remove();

@@ -34,6 +34,8 @@ function withLinks(text) {
 export class MessageList {
   #user;
   #older = element('button', { hidden: '' }, 'Older messages');
+  #newBelow = element('button', { class: 'primary', hidden: '' });
+  #unseen = 0; // messages that have arrived since the user scrolled up
   #blocks = element('div');
   #outbox = element('ol');
   /** @type {Map<string, HTMLElement>} the outbox's lines, by message ID */
@@ -53,6 +55,11 @@ export class MessageList {
     this.#older.onclick = loadOlder;
     const about = { tabindex: '0', role: 'log', 'aria-label': `Messages in ${room}`, 'aria-relevant': 'additions' };
     this.element = element('div', about, element('p', { class: 'note' }, this.#older), this.#blocks, this.#outbox);
+    this.element.append(element('p', { class: 'new-below', 'aria-live': 'off' }, this.#newBelow));
+    this.#newBelow.onclick = () => {
+      this.element.focus(); // the button is about to disappear
+      this.scrollToEnd();
+    };
     this.element.onscroll = () => this.#noteScroll();
     new ResizeObserver(() => this.#refreshSoon()).observe(this.element);
   }
@@ -64,7 +71,13 @@ export class MessageList {
 
   /** @type {(message: Message, isHistory: boolean) => void} */
   add(message, isHistory) {
+    this.#unseen++;
     this.#append(this.#messageLine(message, isHistory));
+  }
+
+  scrollToEnd() {
+    this.element.scrollTop = this.element.scrollHeight;
+    this.#noteScroll();
   }
 
   /** @param {string} text */
@@ -153,6 +166,9 @@ export class MessageList {
     if (scrollHeight - scrollTop - clientHeight < NEAR_THE_END_PX) this.#isFollowing = true;
     else if (scrollTop < this.#scrollTop) this.#isFollowing = false;
     this.#scrollTop = scrollTop;
+    if (this.#isFollowing) this.#unseen = 0;
+    this.#newBelow.hidden = this.#unseen === 0;
+    this.#newBelow.textContent = `${this.#unseen} new message${this.#unseen === 1 ? '' : 's'} below`;
   }
 
   /** A burst of messages causes one layout. */

@@ -204,7 +204,10 @@ export class Talk {
       if (!id) return this.#reading?.reject(new Error(explain(reason)));
       const [first] = room.pending;
       if (id !== first?.id) return;
-      if (!TEMPORARY.has(reason)) return this.#settle(room, id, `Not sent: ${explain(reason)}.`);
+      if (!TEMPORARY.has(reason)) {
+        this.#page.refused(room, first);
+        return this.#settle(room, id, `Not sent: ${explain(reason)}.`);
+      }
       this.#page.pending(room, first, `pending, retrying: ${explain(reason)}`);
       this.#after(room, 1000, () => this.#sendFirst(room));
     },

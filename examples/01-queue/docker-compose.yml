@@ -38,19 +38,19 @@ services:
 
   producer:
     <<: *worker
-    command: in-language producer --server broker:4100 --rate 2 --count 999999999
+    command: in-language producer --server broker:4100 --rate 1 --count 999999999
 
   worker-1:
     <<: *worker
-    command: in-language worker --server broker:4100 --name worker-1 --work-ms 800 --visibility-ms 5000
+    command: in-language worker --server broker:4100 --name worker-1 --work-ms 1500 --visibility-ms 5000
 
   worker-2:
     <<: *worker
-    command: in-language worker --server broker:4100 --name worker-2 --work-ms 800 --visibility-ms 5000
+    command: in-language worker --server broker:4100 --name worker-2 --work-ms 1500 --visibility-ms 5000
 
   worker-3:
     <<: *worker
-    command: in-language worker --server broker:4100 --name worker-3 --work-ms 800 --visibility-ms 5000
+    command: in-language worker --server broker:4100 --name worker-3 --work-ms 1500 --visibility-ms 5000
 
 volumes:
   data:

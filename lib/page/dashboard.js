@@ -45,6 +45,7 @@ import { extendHistory, timelineOf } from './timeline.js';
  * @template {Report} R
  * @typedef {object} Dashboard
  * @property {string} prefix of the nodes' names
+ * @property {string} [termName] if it is not "term"
  * @property {(get: (path: string) => Promise<Response>, previous?: R) => Promise<R>} read
  * @property {(nodes: Node<R>[]) => Table} show
  * @property {Consequences} consequences
@@ -61,6 +62,8 @@ const PERIOD_MS = 500;
 const REQUEST_TIMEOUT_MS = 15_000;
 /** The base of the URLs of the node that served this page. */
 const OWN = '';
+
+let hasChosenNode = false; // until then, "Send to" moves away from a node that does not respond
 
 /**
  * A node that this page cannot read is described by those that it can.
@@ -116,6 +119,9 @@ async function outcomeOf(response, key) {
 /** @param {Dashboard<Report>['request']} request */
 function handleForm(request) {
   const form = /** @type {HTMLFormElement} */ (byId('ask'));
+  byId('node').onchange = () => {
+    hasChosenNode = true;
+  };
   form.addEventListener('submit', async (event) => {
     event.preventDefault();
     const fields = new FormData(form);
@@ -123,11 +129,11 @@ function handleForm(request) {
     const { method, query } = request(/** @type {HTMLButtonElement} */ (event.submitter).value, fields);
     const url = `${fields.get('node') ?? OWN}kv/${encodeURIComponent(key)}${query}`;
     const body = method === 'PUT' ? String(fields.get('value')) : undefined;
-    const advice = method === 'GET' ? '. Try another node' : ', so the change may or may not have been made';
+    const doubt = method === 'GET' ? '' : ', so the change may or may not have been made';
     showResult({ text: 'Waiting for the response…' });
     await fetch(url, { method, body, signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS) })
       .then((response) => outcomeOf(response, key))
-      .then(showResult, () => showResult({ mood: 'warning', text: `No response${advice}.` }));
+      .then(showResult, () => showResult({ mood: 'warning', text: `No response${doubt}. Try another node.` }));
   });
 }
 
@@ -157,7 +163,7 @@ function aimAtLeader({ title, text, fault }, nodes, live) {
  * @param {Dashboard<R>} dashboard
  * @param {Sources<R>} sources
  */
-function draw({ prefix, show, consequences, experiments }, sources) {
+function draw({ prefix, termName, show, consequences, experiments }, sources) {
   const known = [...sources].flatMap(([base, { report, ...rest }]) => (report ? [{ base, report, ...rest }] : []));
   const live = known.filter(({ isLive }) => isLive).map(({ report }) => report);
   const reports = live.length > 0 ? live : known.map(({ report }) => report);
@@ -174,7 +180,8 @@ function draw({ prefix, show, consequences, experiments }, sources) {
   const seesAll = ids.length > 0 && sources.size >= ids.length;
   const part = (/** @type {string} */ name) => /** @type {Part} */ (document.querySelector(name));
   part('lab-cluster').state = { members: membersOf(nodes, live, seesAll), links, table: show(nodes) };
-  part('lab-events').state = { title: 'Events, oldest first', none: 'None yet.', events: timelineOf(nodes, prefix) };
+  const events = timelineOf(nodes, prefix, termName);
+  part('lab-events').state = { title: 'Events, oldest first', none: 'None yet.', events };
 
   const headline = headlineOf(nodes, seesAll, consequences);
   const broken = links.flatMap(({ isBroken, words }) => (isBroken && words ? [words] : []));
@@ -189,13 +196,10 @@ function draw({ prefix, show, consequences, experiments }, sources) {
   const choices = known.toSorted((a, b) => a.report.id - b.report.id);
   const makeOption = (/** @type {{base: string}} */ { base }) =>
     Object.assign(make('option'), { value: base, defaultSelected: base === OWN });
-  keep(
-    byId('node'),
-    choices,
-    ({ base }) => base,
-    makeOption,
-    (option, { report }) => setText(option, prefix + report.id),
-  );
+  const select = /** @type {HTMLSelectElement} */ (byId('node'));
+  keep(select, choices, ({ base }) => base, makeOption, (option, { report }) => setText(option, prefix + report.id));
+  const responding = choices.find(({ isLive }) => isLive);
+  if (!hasChosenNode && responding && !sources.get(select.value)?.isLive) select.value = responding.base;
 }
 
 /**

@@ -100,7 +100,7 @@ export function showExperiments(latest) {
   keep(cards, experiments, ({ title }) => title, makeCard, ({ children }, { title, text, steps }) => {
     setText(children[0], title);
     setText(children[1], text);
-    keep(children[2], steps, ([verb]) => verb, makeCommand, (line, step) => {
+    keep(children[2], steps, (step) => step.join(' '), makeCommand, (line, step) => {
       setText(line.children[0], commandOf(step));
       setAttribute(line.children[1], 'aria-label', `Copy ${commandOf(step)}`);
     });

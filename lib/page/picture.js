@@ -87,23 +87,22 @@ export class Picture extends Part {
       const old = before.get(id);
       if (old?.node === thing.closest('lab-node')) continue;
       const box = old?.box ?? elements.get(sources.get(id) ?? '')?.getBoundingClientRect();
-      if (box) fly(thing, box);
+      if (box) slideIn(thing, box);
     }
   }
 }
 
 /**
+ * It enters from the side that it came from, clipped to its new place so that it covers no text.
  * @param {Element} thing
  * @param {DOMRect} from
  */
-function fly(thing, from) {
-  const to = thing.getBoundingClientRect();
-  const dx = from.x + from.width / 2 - to.x - to.width / 2;
-  const dy = from.y + from.height / 2 - to.y - to.height / 2;
-  thing.animate(
-    [{ transform: `translate(${dx}px, ${dy}px)`, zIndex: 2 }, { transform: 'none', zIndex: 2 }],
-    { duration: TRAVEL_MS, easing: 'ease-in-out' },
-  );
+function slideIn(thing, from) {
+  const isFromLeft = from.x <= thing.getBoundingClientRect().x;
+  const start = isFromLeft
+    ? { translate: '-100%', clipPath: 'inset(0 0 0 100%)' }
+    : { translate: '100%', clipPath: 'inset(0 100% 0 0)' };
+  thing.animate([start, { translate: '0', clipPath: 'inset(0)' }], { duration: TRAVEL_MS, easing: 'ease-out' });
 }
 
 const keyOf = (/** @type {Element} */ element) => element.getAttribute('data-key') ?? '';

@@ -8,37 +8,52 @@ import { listOf } from './headline.js';
 /** @import { Mood } from './node.js' */
 
 /**
- * @typedef {{number: number, at_ms: number, line: string}} NodeEvent with a line such as "term 3  votes for node 2"
- * @typedef {NodeEvent & {node: number, term?: string, step: number, text: string, mood?: Mood}} Parsed
+ * @typedef {object} NodeEvent see recent_events.hpp
+ * @property {number} number
+ * @property {number} at_ms
+ * @property {string} line as in the node's log; it is shown only if the kind is missing or unknown
+ * @property {string} [kind]
+ * @property {number} [peer]
+ * @property {string} [detail]
+ * @property {number} [term] or epoch
+ *
+ * @typedef {NodeEvent & {node: number, step: number, text: string, mood?: Mood}} Described
  */
 
 const MAX_HISTORY = 60; // for each node
 const MAX_SHOWN = 40;
 const MERGE_WITHIN_MS = 1000;
 
-/** @type {[line: RegExp, words: string, mood?: Mood][]} in the order in which they can cause each other */
+/** @type {[kind: string, words: string, mood?: Mood][]} in the order in which they can cause each other */
 const STEPS = [
-  [/^starts; its log/, 'started with a log that'],
-  [/^starts( with|;)/, 'started$1'],
-  [/^(node \d+) is reachable/, 'reached $1'],
-  [/^(node \d+) is unreachable/, 'lost contact with $1', 'bad'],
-  [/^hands/, 'handed'],
-  [/^election timeout: asks .*/, 'timed out and asked for pre-votes', 'warning'],
-  [/^asks .*/, 'asked for pre-votes'],
-  [/^would/, 'would'],
-  [/^(is a candidate.*|starts an election)/, 'started an election', 'warning'],
-  [/^steps down/, 'stepped down', 'bad'],
-  [/^denies its vote to/, 'refused to vote for'],
-  [/^votes/, 'voted'],
-  [/^leads.*/, 'became the leader', 'good'],
-  [/^returns/, 'returned'],
-  [/^follows/, 'followed'],
+  ['start', 'started'],
+  ['reachable', 'regained contact with {peer}'],
+  ['unreachable', 'lost contact with {peer}', 'bad'],
+  ['transfer', 'handed the leadership to {peer}'],
+  ['timeout', 'timed out and asked for pre-votes', 'warning'],
+  ['pre_vote_request', 'asked for pre-votes'],
+  ['pre_vote_denied', 'would not vote for {peer}'],
+  ['pre_vote', 'would vote for {peer}'],
+  ['election', 'started an election', 'warning'],
+  ['step_down', 'stepped down', 'bad'],
+  ['vote_denied', 'refused to vote for {peer}'],
+  ['vote', 'voted for {peer}'],
+  ['leader', 'became the leader', 'good'],
+  ['election_lost', 'returned to follower'],
+  ['follow', 'followed {peer}'],
 ];
+const PRE_VOTE_KINDS = ['timeout', 'pre_vote_request', 'pre_vote_denied', 'pre_vote'];
 
-/** Every node logs this during the first election, which says the same. */
-const BOOTSTRAPPED = /the cluster is bootstrapped|joined a cluster/;
+const isPreVote = (/** @type {NodeEvent} */ { kind = '' }) => PRE_VOTE_KINDS.includes(kind);
 
-const isPreVote = (/** @type {NodeEvent} */ { line }) => /would (not )?vote/.test(line);
+/**
+ * Every node bootstraps during the first election, and reaches every peer whenever it starts.
+ * @type {(event: NodeEvent, history: NodeEvent[]) => boolean}
+ */
+function isRoutine({ kind, peer }, history) {
+  if (kind !== 'reachable') return kind === 'bootstrap';
+  return history.findLast((old) => old.peer === peer || old.kind === 'start')?.kind !== 'unreachable';
+}
 
 /**
  * Adds a node's latest events to those that the page has seen. Without a majority the same pre-votes repeat forever,
@@ -47,7 +62,8 @@ const isPreVote = (/** @type {NodeEvent} */ { line }) => /would (not )?vote/.tes
  */
 export function extendHistory(history, latest, previous) {
   const all = [...history];
-  for (const event of latest.filter(({ line }) => !BOOTSTRAPPED.test(line))) {
+  for (const event of latest) {
+    if (isRoutine(event, all)) continue;
     if (previous.some(({ number, at_ms }) => number === event.number && at_ms === event.at_ms)) continue;
     const preVotes = all.slice(all.findLastIndex((old) => !isPreVote(old)) + 1);
     if (!preVotes.some(({ line }) => line === event.line)) all.push(event);
@@ -55,21 +71,20 @@ export function extendHistory(history, latest, previous) {
   return all.slice(-MAX_HISTORY);
 }
 
-/** @type {(node: number, event: NodeEvent) => Parsed} */
-function parse(node, event) {
-  const [, term, rest] = /^(?:(\w+ \d+) {2})?(.*)/.exec(event.line) ?? [];
-  const step = STEPS.findIndex(([pattern]) => pattern.test(rest));
-  if (step < 0) return { ...event, node, term, step: STEPS.length, text: `logged: ${rest}` };
-  const [pattern, words, mood] = STEPS[step];
-  return { ...event, node, term, step, mood, text: rest.replace(pattern, words) };
+/** @type {(node: number, event: NodeEvent) => Described} */
+function describe(node, event) {
+  const step = STEPS.findIndex(([kind]) => kind === event.kind);
+  if (step < 0) return { ...event, node, term: undefined, step: STEPS.length, text: `logged: ${event.line}` };
+  const [, words, mood] = STEPS[step];
+  const text = words.replace('{peer}', `node ${event.peer}`) + (event.detail ? `: ${event.detail}` : '');
+  return { ...event, node, step, mood, text };
 }
 
-/** @type {(queues: Parsed[][]) => Parsed[]} takes each node's events, and empties those lists */
+/** @type {(queues: Described[][]) => Described[]} takes each node's events, and empties those lists */
 function inCausalOrder(queues) {
   /** "voted for node 2" waits for the earlier steps that node 2 took in the same millisecond. */
-  const waits = (/** @type {Parsed} */ { text, at_ms, step }) => {
-    const named = Number(/node (\d+)/.exec(text)?.[1]);
-    const theirs = queues.find(([next]) => next?.node === named) ?? [];
+  const waits = (/** @type {Described} */ { peer, at_ms, step }) => {
+    const theirs = queues.find(([next]) => next?.node === peer) ?? [];
     return Number(theirs.some((cause) => cause.at_ms === at_ms && cause.step < step));
   };
   return queues.flat().flatMap(() => {
@@ -82,12 +97,13 @@ function inCausalOrder(queues) {
  * Nodes that do the same one after another share a line.
  * @param {{id: number, history?: NodeEvent[]}[]} nodes
  * @param {string} prefix of the nodes' names
+ * @param {string} [termName] what the system calls a term
  * @returns {Happening[]} newest first
  */
-export function timelineOf(nodes, prefix) {
-  /** @type {(Parsed & {nodes: Set<string>})[]} */
+export function timelineOf(nodes, prefix, termName = 'term') {
+  /** @type {(Described & {nodes: Set<string>})[]} */
   const lines = [];
-  for (const event of inCausalOrder(nodes.map(({ id, history = [] }) => history.map((one) => parse(id, one))))) {
+  for (const event of inCausalOrder(nodes.map(({ id, history = [] }) => history.map((one) => describe(id, one))))) {
     const last = lines.at(-1);
     const isSame = last?.text === event.text && last.term === event.term && event.at_ms - last.at_ms < MERGE_WITHIN_MS;
     if (isSame) last.nodes.add(prefix + event.node);
@@ -96,7 +112,7 @@ export function timelineOf(nodes, prefix) {
   return lines.slice(-MAX_SHOWN).reverse().map(({ node, nodes: names, number, at_ms, term, text, mood }) => ({
     id: `${node} ${at_ms} ${number}`,
     time: new Date(at_ms).toLocaleTimeString('en-GB'),
-    text: `${listOf([...names].sort())} ${text.replace(/node (?=\d)/g, prefix)}${term ? ` (${term})` : ''}.`,
+    text: `${listOf([...names].sort())} ${text.replace(/node (?=\d)/g, prefix)}${term ? ` (${termName} ${term})` : ''}.`,
     mood,
   }));
 }

@@ -11,17 +11,22 @@ const event = (page, text) => page.locator('lab-events li').getByText(text).firs
 const cells = (page, name, count) => page.getByRole('cell', { name }).nth(count - 1).waitFor();
 const card = (page, title) => page.locator('#experiments li', { has: page.getByRole('heading', { name: title }) });
 
-/** Runs an experiment's first command, then `observe`, then the command that undoes the first. */
-async function experiment(lab, page, title, observe) {
+/** Runs an experiment's commands, with one of the observers between each two. */
+async function experiment(lab, page, title, ...observers) {
   const commands = card(page, title).locator('code');
   await commands.nth(1).waitFor();
-  const [fault, undo] = await commands.allTextContents();
+  const [fault, ...undo] = await commands.allTextContents();
   await lab.run(fault);
-  await observe();
-  await lab.run(undo);
+  for (const [index, command] of undo.entries()) {
+    await observers[index]();
+    await lab.run(command);
+  }
 }
 
 async function audit(page, name) {
+  const boxOf = (selector) => page.locator(selector).first().boundingBox();
+  const [picture, command] = [await boxOf('lab-picture, lab-cluster, #chat'), await boxOf('.command')];
+  assert.ok(command.x > picture.x + picture.width && command.y < page.viewportSize().height, 'beside the picture');
   assert.deepEqual(await inaccessible(page), []);
   await shot(page, `demo-${name}`);
 }
@@ -84,7 +89,9 @@ for (const language of ['C++', 'Python']) {
     await press(page, 'Add a poison photo');
     await event(page, /poison\.jpg.*attempt 3 of 3/);
     await page.getByRole('row', { name: /3 attempts( failed|.*nack).*poison\.jpg/ }).waitFor();
+    await press(page, 'Add 20 photos');
     await experiment(lab, page, 'Kill a worker', async () => {
+      await event(page, /worker-1's lease on .* expired/);
       await headline(page, 'worker-1 is silent. The broker is running, and 2 workers are taking tasks.');
       await page.locator('lab-chart').getByText('worker-1 silent').waitFor();
       await press(page, 'Add 20 photos');
@@ -183,7 +190,7 @@ for (const language of ['C++', 'Python']) {
       await experiment(lab, page, round === 10 ? 'Freeze the leader' : 'Kill the leader', async () => {
         await page.locator('.lab-faulty').first().waitFor();
         const node = await leaderOf(page, /is not responding, but .* so writes still work/);
-        await ask(page, { node, value: `${round} MB` }, 'Write', /^Done/);
+        await ask(page, { value: `${round} MB` }, 'Write', /^Done/);
         await assertCausal(page, node, 2);
       });
       await cells(page, `= ${round} MB`, 5);
@@ -196,9 +203,11 @@ for (const language of ['C++', 'Python']) {
       await ask(page, { value: '11 MB' }, 'Write', failure);
       await ask(page, {}, 'Read locally (may be stale)', /10 MB/);
       await audit(page, 'raft');
+    }, async () => {
+      await headline(page, /node-4 and node-5 are not responding, but .* writes still work/);
+      await ask(page, {}, 'Write', /^Done/);
     });
-    await headline(page, /node-4 and node-5 are not responding, but .* writes still work/);
-    await ask(page, {}, 'Write', /^Done/);
+    await headline(page, 'All 5 nodes respond');
   });
 }
 

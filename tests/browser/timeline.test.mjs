@@ -4,14 +4,16 @@ import { test } from 'node:test';
 
 import { extendHistory, timelineOf } from '../../lib/page/timeline.js';
 
-const ASKS = 'election timeout: asks node 1 and node 2 whether they would vote for it';
-const eventsOf = (lines, at_ms = 0) => lines.map((line, number) => ({ number, at_ms, line }));
+/** "vote 3" is the kind and the peer. */
+const eventsOf = (lines, at_ms = 0) =>
+  lines.map((line, number) => ({ number, at_ms, line, kind: line.split(' ')[0], peer: Number(line.split(' ')[1]) }));
+const textsOf = (history) => timelineOf([{ id: 1, history }], 'n').map(({ text }) => text).reverse();
 
 test('an election within one millisecond is told in causal order [short]', () => {
   const nodes = [
-    ['follows node 3', 'votes for node 3'], // this vote waited for a slow disk
-    ['would vote for node 3', 'votes for node 3'],
-    ['follows node 4', ASKS, 'is a candidate: asks node 1 and node 2 for their votes', 'leads the cluster'],
+    ['follow 3', 'vote 3'], // this vote waited for a slow disk
+    ['pre_vote 3', 'vote 3'],
+    ['follow 4', 'timeout', 'election', 'leader'],
   ].map((lines, index) => ({ id: index + 1, history: eventsOf(lines) }));
   for (const order of [nodes, nodes.toReversed()]) {
     assert.deepEqual(timelineOf(order, 'n').map(({ text }) => text).reverse(), [
@@ -28,7 +30,21 @@ test('an election within one millisecond is told in causal order [short]', () =>
 });
 
 test('endless pre-votes do not push out the events before them [short]', () => {
-  const first = eventsOf(['follows node 4', ASKS, 'would vote for node 2']);
-  assert.deepEqual(extendHistory(first, [...first, ...eventsOf([ASKS, 'would vote for node 2'], 1)], first), first);
-  assert.equal(extendHistory(first, eventsOf(['follows node 4', ASKS], 1), first).length, 5);
+  const first = eventsOf(['follow 4', 'timeout', 'pre_vote 2']);
+  assert.deepEqual(extendHistory(first, [...first, ...eventsOf(['timeout', 'pre_vote 2'], 1)], first), first);
+  assert.equal(extendHistory(first, eventsOf(['follow 4', 'timeout'], 1), first).length, 5);
+});
+
+test('a connection is shown only after it was lost [short]', () => {
+  const events = eventsOf(['start', 'reachable 2', 'reachable 3', 'unreachable 2', 'reachable 2']);
+  assert.deepEqual(textsOf(extendHistory([], events, [])), [
+    'n1 started.',
+    'n1 lost contact with n2.',
+    'n1 regained contact with n2.',
+  ]);
+});
+
+test('an event of an older or newer node is shown by its line [short]', () => {
+  const events = [{ number: 1, at_ms: 0, line: 'leads' }, ...eventsOf(['compacts'])];
+  assert.deepEqual(textsOf(extendHistory([], events, [])), ['n1 logged: leads.', 'n1 logged: compacts.']);
 });

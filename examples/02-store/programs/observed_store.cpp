@@ -87,7 +87,8 @@ void ObservedStore::on_send(const Message& message) {
   if (const auto* stand = std::get_if<Stand>(&message); stand && stand->epoch > election_) {
     election_ = stand->epoch;
     note_reachability();
-    events_.add(wall_, "epoch " + std::to_string(election_) + "  starts an election");
+    events_.add(wall_, "epoch " + std::to_string(election_) + "  starts an election",
+                {.kind = "election", .term = election_});
   }
   const auto* heartbeat = std::get_if<Heartbeat>(&message);
   if (heartbeat == nullptr) return;
@@ -97,7 +98,9 @@ void ObservedStore::on_send(const Message& message) {
     const std::string line = "epoch " + std::to_string(heartbeat->epoch) + "  " +
                              (heartbeat->leader == config_.self ? "leads" : follows);
     net::log_info(line);
-    events_.add(wall_, line);
+    page::EventFacts facts{.kind = "follow", .peer = heartbeat->leader, .term = heartbeat->epoch};
+    if (heartbeat->leader == config_.self) facts = {.kind = "leader", .term = heartbeat->epoch};
+    events_.add(wall_, line, facts);
   }
   heartbeat_ = *heartbeat;
 }
@@ -106,8 +109,8 @@ void ObservedStore::note_reachability() {
   for (auto& [node, peer] : peers_) {
     if (peer.was_reachable == hears(node)) continue;
     peer.was_reachable = hears(node);
-    events_.add(wall_, "node " + std::to_string(node.value) +
-                           (peer.was_reachable ? " is reachable" : " is unreachable"));
+    const char* kind = peer.was_reachable ? "reachable" : "unreachable";
+    events_.add(wall_, "node " + std::to_string(node.value) + " is " + kind, {kind, node});
   }
 }
 

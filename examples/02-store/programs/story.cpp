@@ -26,10 +26,12 @@ void ToldStore::step(const core::Now& now, const Input& input, Ready& ready) noe
   Store::step(now, input, ready);
   for (std::size_t i = first; i < ready.writes.size(); ++i) see(ready.writes[i]);
   if (std::holds_alternative<core::Start<Protocol>>(input)) {
-    add("starts with " + std::to_string(copies().size()) + " keys");
+    const std::string keys =
+        std::to_string(copies().size()) + (copies().size() == 1 ? " key" : " keys");
+    add("starts with " + keys, {"start", {}, "it has " + keys});
     if (!is_founded()) add("belongs to no cluster yet: waiting for all nodes in --peers");
   } else if (is_founded() && !was_founded) {
-    add("joined a cluster of size " + std::to_string(config().members.size()));
+    add("joined a cluster of size " + std::to_string(config().members.size()), {"bootstrap"});
   }
   if (config().members.size() != listed) {
     add("the cluster keeps its size of " + std::to_string(config().members.size()) +
@@ -54,9 +56,9 @@ std::optional<Version> ToldStore::version_at(core::NodeId node, const std::strin
   return found == versions.end() || found->key != key ? Version{} : found->version;
 }
 
-void ToldStore::add(const std::string& line) {
+void ToldStore::add(const std::string& line, const page::EventFacts& facts) {
   Story::add(line);
-  events_.add(wall_, line);
+  events_.add(wall_, line, facts);
 }
 
 void ToldStore::tell_who_is_heard() {
@@ -65,23 +67,27 @@ void ToldStore::tell_who_is_heard() {
     if (heard_.erase(member.id) > 0) {
       const bool is_excluded = disk_fault(member.id) == DiskFault::rolled_back;
       add(name(member.id) +
-          (is_excluded ? " is excluded: its disk was rolled back" : " is unreachable"));
+              (is_excluded ? " is excluded: its disk was rolled back" : " is unreachable"),
+          {is_excluded ? "" : "unreachable", member.id});
     } else {
       heard_.insert(member.id);
-      add(name(member.id) + " is reachable");
+      add(name(member.id) + " is reachable", {"reachable", member.id});
     }
   }
 }
 
 void ToldStore::tell_who_leads() {
-  const std::string in_epoch = "epoch " + std::to_string(epoch()) + "  ";
-  if (role() == Role::candidate && told_role_ != role()) {
-    add(in_epoch + "starts an election");
+  const auto add_in_epoch = [&](const std::string& line, page::EventFacts facts) {
+    facts.term = epoch();
+    add("epoch " + std::to_string(epoch()) + "  " + line, facts);
+  };
+  if (role() != told_role_) {
+    if (role() == Role::candidate) add_in_epoch("starts an election", {"election"});
+    if (role() == Role::leader) add_in_epoch("leads", {"leader"});
+    if (told_role_ == Role::leader) add_in_epoch("steps down", {"step_down"});
   }
-  if (role() == Role::leader && told_role_ != role()) add(in_epoch + "leads");
-  if (role() != Role::leader && told_role_ == Role::leader) add(in_epoch + "steps down");
   if (role() != Role::leader && leader() != told_leader_ && leader() != core::NodeId{}) {
-    add(in_epoch + "follows " + name(leader()));
+    add_in_epoch("follows " + name(leader()), {"follow", leader()});
   }
   told_role_ = role();
   told_leader_ = leader();

@@ -30,7 +30,7 @@ class ToldStore : public Store, net::Story {
 
  private:
   /// To the log and to the dashboard.
-  void add(const std::string& line);
+  void add(const std::string& line, const page::EventFacts& facts = {});
   void tell_who_is_heard();
   void tell_who_leads();
 

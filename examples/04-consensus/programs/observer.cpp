@@ -30,7 +30,7 @@ void Observer::on_receive(core::NodeId from, const Message& message) {
   }
   const auto* request = std::get_if<AppendEntries>(&message);
   if (request == nullptr || !enter(request->term)) return;
-  become(Role::follower, from, "follows node " + std::to_string(from.value));
+  become(Role::follower, from, "follows node " + std::to_string(from.value), {"follow", from});
   leader_commit_ = std::max(leader_commit_, request->leader_commit);
   Index index = request->prev_log_index;
   for (const Entry& entry : request->entries) offered_[++index] = entry;
@@ -51,17 +51,19 @@ void Observer::on_send(const core::Send<Protocol>& sent) {
   std::visit(core::Overloaded{
                  [&](const RequestVote& request) {
                    if (enter(request.term) && leader_ == core::NodeId{}) {
-                     become(Role::candidate, {}, "is a candidate: starts an election");
+                     become(Role::candidate, {}, "is a candidate: starts an election",
+                            {"election"});
                    }
                  },
                  [&](const Voted& reply) {
                    if (!enter(reply.term)) return;
                    log_event((reply.granted ? "votes for node " : "denies its vote to node ") +
-                             std::to_string(sent.to.value));
+                                 std::to_string(sent.to.value),
+                             {reply.granted ? "vote" : "vote_denied", sent.to});
                  },
                  [&](const AppendEntries& request) {
                    if (!enter(request.term)) return;
-                   become(Role::leader, self_, "leads the cluster");
+                   become(Role::leader, self_, "leads the cluster", {"leader"});
                    commit_index_ = std::max(commit_index_, request.leader_commit);
                    Index index = request.prev_log_index;
                    for (const Entry& entry : request.entries) put(++index, entry);
@@ -101,16 +103,18 @@ bool Observer::enter(Term term) {
   return true;
 }
 
-void Observer::become(Role role, core::NodeId leader, const std::string& event) {
-  if (role != role_ || leader != leader_) log_event(event);
+void Observer::become(Role role, core::NodeId leader, const std::string& event,
+                      const page::EventFacts& facts) {
+  if (role != role_ || leader != leader_) log_event(event, facts);
   role_ = role;
   leader_ = leader;
 }
 
-void Observer::log_event(const std::string& event) {
+void Observer::log_event(const std::string& event, page::EventFacts facts) {
+  facts.term = term_.value;
   const std::string line = "term " + std::to_string(term_.value) + "  " + event;
   net::log_info(line);
-  events_.add(now_.wall, line);
+  events_.add(now_.wall, line, facts);
 }
 
 std::string Observer::cluster_json() const {

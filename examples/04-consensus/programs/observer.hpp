@@ -31,11 +31,12 @@ class Observer {
  private:
   /// Moves on to `term` if it is newer. Returns false if it is out of date.
   bool enter(Term term);
-  void become(Role role, core::NodeId leader, const std::string& event);
+  void become(Role role, core::NodeId leader, const std::string& event,
+              const page::EventFacts& facts);
   void on_receive(core::NodeId from, const Message& message);
   void on_acknowledged(Index match_index);
   void put(Index index, const Entry& entry);
-  void log_event(const std::string& event);
+  void log_event(const std::string& event, page::EventFacts facts);
 
   core::NodeId self_;
   std::vector<core::Peer> members_;

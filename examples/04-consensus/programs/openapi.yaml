@@ -203,6 +203,10 @@ paths:
                         number: {type: integer, minimum: 1}
                         at_ms: {type: integer, minimum: 0, description: Unix time in milliseconds.}
                         line: {type: string}
+                        kind: {type: string, description: "Such as leader or follow. Some events have only a line."}
+                        peer: {type: integer, minimum: 1, description: The other node that it concerns.}
+                        detail: {type: string}
+                        term: {type: integer, minimum: 0, description: The node's term.}
         "400": {$ref: "#/components/responses/BadRequest"}
         "405": {$ref: "#/components/responses/OtherMethod"}
 

@@ -86,7 +86,8 @@ void ToldRaft::step(const core::Now& now, const Input& input, Ready& ready) noex
   report_trouble(before, input);
   tell_of_messages(input, ready, first_message);
   if (std::holds_alternative<core::Start<Protocol>>(input)) {
-    add("starts; its log ends at entry " + std::to_string(log().last_index()));
+    const std::string detail = "its log ends at entry " + std::to_string(log().last_index());
+    add("starts; " + detail, {"start", {}, detail});
     report_unknown_peers();
   }
   turn_pages();
@@ -185,8 +186,8 @@ void ToldRaft::tell_of_log(const LogFrom& part) {
     if (members == nullptr) continue;
     members_index_ = part.first + i;
     const bool founds = members_index_ == 1 && members->cluster;
-    add((founds ? "the cluster is bootstrapped; " : "") +
-        line_of_members(members_index_, *members));
+    add((founds ? "the cluster is bootstrapped; " : "") + line_of_members(members_index_, *members),
+        {founds ? "bootstrap" : ""});
   }
 }
 
@@ -194,29 +195,32 @@ void ToldRaft::tell_of_log(const LogFrom& part) {
 
 void ToldRaft::tell_of_state(const Before& before, const Input& input) {
   const bool was_leader = before.role == Role::leader;
-  if (was_leader && role() != Role::leader) add(end_of_leadership(before, input));
+  if (was_leader && role() != Role::leader)
+    add_with_detail("steps down", {"step_down", {}, end_of_leadership(before, input)});
   if (before.role == Role::candidate && role() == Role::follower) {
-    add(current_term() == before.term ? "returns to follower: another candidate won"
-                                      : "returns to follower: a later term has begun");
+    const char* why =
+        current_term() == before.term ? "another candidate won" : "a later term has begun";
+    add_with_detail("returns to follower", {"election_lost", {}, why});
   }
-  if (role() == Role::leader && !was_leader) add("leads the cluster");
+  if (role() == Role::leader && !was_leader) add("leads the cluster", {"leader"});
   const bool is_new = leader() != before.leader || current_term() != before.term;
-  if (is_new && leader() != core::NodeId{} && leader() != self()) add("follows " + name(leader()));
+  if (is_new && leader() != core::NodeId{} && leader() != self())
+    add("follows " + name(leader()), {"follow", leader()});
 }
 
 std::string ToldRaft::end_of_leadership(const Before& before, const Input& input) const {
   if (current_term() == before.term) {
-    return is_voter(members(), self()) ? "steps down: cannot reach a majority"
-                                       : "steps down: no longer a voter";
+    return is_voter(members(), self()) ? "cannot reach a majority" : "no longer a voter";
   }
   const core::NodeId from = sender_of(input);
-  return "steps down: learned of term " + std::to_string(current_term().value) +
+  return "learned of term " + std::to_string(current_term().value) +
          (from == core::NodeId{} ? std::string() : " from " + name(from));
 }
 
 void ToldRaft::tell_of_messages(const Input& input, const Ready& ready, std::size_t first) {
   if (received<TimeoutNow>(input) != nullptr && role() == Role::candidate) {
-    add("starts an election at the request of " + name(sender_of(input)));
+    add("starts an election at the request of " + name(sender_of(input)),
+        {"election", sender_of(input)});
   }
   tell_of_elections(ready, first, std::holds_alternative<core::Timeout>(input));
   for (std::size_t i = first; i < ready.messages.size(); ++i) tell_of_message(ready.messages[i]);
@@ -262,7 +266,8 @@ void ToldRaft::report_denied_pre_vote(core::NodeId candidate) {
   const std::string line =
       "would not vote for " + name(candidate) + ": " + why_no_pre_vote_[candidate];
   const std::string denial = in_term(current_term()) + line;
-  if (std::exchange(last_denial_[candidate], denial) != denial) add(line);
+  if (std::exchange(last_denial_[candidate], denial) != denial)
+    add(line, {"pre_vote_denied", candidate, why_no_pre_vote_[candidate]});
 }
 
 /// Everyone in --peers who did not answer when this node asked last.
@@ -285,10 +290,11 @@ void ToldRaft::tell_of_elections(const Ready& ready, std::size_t first, bool in_
   }
   if (const auto asked = receivers<RequestPreVote>(ready, first); !asked.empty()) {
     add(std::string(in_time_out ? "election timeout: " : "") + "asks " + names(asked) +
-        " whether they would vote for it");
+            " whether they would vote for it",
+        {in_time_out ? "timeout" : "pre_vote_request"});
   }
   if (const auto asked = receivers<RequestVote>(ready, first); !asked.empty()) {
-    add("is a candidate: asks " + names(asked) + " for their votes");
+    add("is a candidate: asks " + names(asked) + " for their votes", {"election"});
   }
 }
 
@@ -296,12 +302,13 @@ void ToldRaft::tell_of_message(const core::Send<Protocol>& sent) {
   const std::string to = name(sent.to);
   std::visit(core::Overloaded{
                  [&](const Voted& voted) {
-                   add(voted.granted ? "votes for " + to
-                                     : "denies its vote to " + to + ": " + why_no_vote_[sent.to]);
+                   if (voted.granted) return add("votes for " + to, {"vote", sent.to});
+                   add_with_detail("denies its vote to " + to,
+                                   {"vote_denied", sent.to, why_no_vote_[sent.to]});
                  },
                  [&](const PreVoted& voted) {
                    if (!voted.granted) return report_denied_pre_vote(sent.to);
-                   add("would vote for " + to);
+                   add("would vote for " + to, {"pre_vote", sent.to});
                  },
                  [&](const InstallSnapshot& part) {
                    if (part.offset > 0) return;
@@ -309,7 +316,8 @@ void ToldRaft::tell_of_message(const core::Send<Protocol>& sent) {
                        std::to_string(part.last_included_index));
                  },
                  [&](const TimeoutNow&) {
-                   if (role() == Role::leader) add("hands the leadership to " + to);
+                   if (role() == Role::leader)
+                     add("hands the leadership to " + to, {"transfer", sent.to});
                  },
                  [&](const RolledBack& lost) {
                    add("warning: " + to + " has lost entries that it acknowledged, up to entry " +
@@ -321,13 +329,18 @@ void ToldRaft::tell_of_message(const core::Send<Protocol>& sent) {
 }
 
 /// While there is no cluster the same happens again and again, and is told once.
-void ToldRaft::add(const std::string& line) {
+void ToldRaft::add(const std::string& line, page::EventFacts facts) {
   constexpr std::size_t most = 100;
   if (is_founded() || told_.size() > most) told_.clear();
   if (!is_founded() && !told_.insert(line).second) return;
   const std::string whole = in_term(current_term()) + line;
   Story::add(whole);
-  events_.add(now_.wall, whole);
+  facts.term = current_term().value;
+  events_.add(now_.wall, whole, facts);
+}
+
+void ToldRaft::add_with_detail(const std::string& line, const page::EventFacts& facts) {
+  add(line + ": " + facts.detail, facts);
 }
 
 bool ToldRaft::hears(core::NodeId node) const {

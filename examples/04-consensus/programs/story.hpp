@@ -64,7 +64,9 @@ class ToldRaft : public Raft, net::Story {
   std::string end_of_leadership(const Before& before, const Input& input) const;
   std::string waits_for() const;
 
-  void add(const std::string& line);
+  /// The line gets the detail of `facts` after a colon.
+  void add_with_detail(const std::string& line, const page::EventFacts& facts);
+  void add(const std::string& line, page::EventFacts facts = {});
 
   core::Now now_;
   core::Instant committed_at_;  // when an entry was last committed, or none was waiting

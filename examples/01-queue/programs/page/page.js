@@ -204,12 +204,12 @@ startFrame();
 showExperiments([
   {
     title: 'Kill a worker',
-    text: 'Kill worker-1 while it holds a photo, and watch its lease run out. Which worker finishes the photo?',
+    text: 'Add 20 photos to keep every worker busy. Kill worker-1, and watch its lease run out. Who gets its photo?',
     steps: [['kill', 'worker-1'], ['restart', 'worker-1']],
   },
   {
     title: 'Freeze a worker',
-    text: 'Freeze worker-2 while it holds a photo, and wake it after its lease has expired. Is its result accepted?',
+    text: 'Add 20 photos and freeze worker-2. Wake it after its lease has expired. Is its result accepted?',
     steps: [['pause', 'worker-2'], ['resume', 'worker-2']],
   },
   {

@@ -4,6 +4,7 @@ import { readReport, replicasOf } from './view.js';
 
 runDashboard({
   prefix: 'store-',
+  termName: 'epoch',
   read: readReport,
   show: replicasOf,
   request: (method, form) => ({ method, query: `?level=${form.get('level')}` }),

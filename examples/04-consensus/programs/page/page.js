@@ -32,8 +32,8 @@ runDashboard({
     },
     {
       title: 'Lose the majority',
-      text: 'Try a write and both kinds of read. Then bring back just one node, and try again.',
-      steps: [['kill', 'node-3', 'node-4', 'node-5'], ['restart', 'node-3']],
+      text: 'Try a write and both kinds of read. Bring back one node and try again, then the other two.',
+      steps: [['kill', 'node-3', 'node-4', 'node-5'], ['restart', 'node-3'], ['restart', 'node-4', 'node-5']],
     },
   ],
 });

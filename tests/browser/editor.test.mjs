@@ -227,7 +227,8 @@ for (const [name, options] of Object.entries({ light: {}, dark: { scheme: 'dark'
     assert.match(await editor.locator('.pg-cause').innerText(), /Ann gets owl\.jpg[\s\S]*Goes wrong here/);
     const highlighted = () => editor.locator('.ex-origin').innerText();
     assert.match(await highlighted(), /onLease\(/);
-    await editor.getByRole('button', { name: /^stored as .* sent from queue\.ts:\d+$/ }).first().press('Enter');
+    await editor.getByRole('button', { name: /^stored as / }).first().press('Enter');
+    await editor.getByRole('button', { name: /^stored as .* sent from queue\.ts:\d+$/ }).waitFor();
     assert.match(await highlighted(), /onEnqueue\(/);
     assert.deepEqual(await inaccessible(page), []);
     await editor.screenshot({ path: `${SHOTS}/explanation-${name}.png` });
@@ -288,6 +289,17 @@ test('a failure opens beside the code, at the moment that goes wrong [short]', T
   assert.equal(await heading.isVisible(), false);
   await editor.getByRole('button', { name: 'Back to the text' }).press('Enter');
   assert.equal(await heading.isVisible(), true);
+});
+
+test('after a failure, the editor scrolls to the sending line only on a click', TIMEOUT, async (context) => {
+  const page = await inChromium(context);
+  const { host, check, starter } = await openEditor(site, tabOf(page), 'hand-out', 'typescript');
+  const scroller = page.locator(`${host} .cm-scroller`).first();
+  await scroller.evaluate((one) => one.scrollTo(0, 0));
+  await check(edited(starter, /^/, '\n'.repeat(100)));
+  assert.equal(await scroller.evaluate((one) => one.scrollTop), 0);
+  await page.locator(`${host} .pg-output[aria-pressed=true]`).click();
+  await page.waitForFunction((one) => one.scrollTop > 1000, await scroller.elementHandle());
 });
 
 for (const [zoom, columns] of [[1, 90], [1.25, 65], [1.5, 45]]) {

@@ -342,7 +342,7 @@ export class Editor {
     if (recording) this.#newPlayground().showFailure(recording, command);
     const actions = element("p", { className: "ex-actions" }, ...this.#actionsFor(shown));
     this.#workspace.highlight();
-    const showLine = (line: string) => this.#workspace.highlight(line);
+    const showLine = (line: string, isClicked: boolean) => this.#workspace.highlight(line, isClicked);
     const pictures = explanation ? [drawExplanation(explanation, recording, showLine)] : [];
     if (recording && explanation) actions.prepend(this.#wholeRunButton(pictures[0]));
     const others = failures.filter((one) => one !== chosen);

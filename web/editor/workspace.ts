@@ -13,6 +13,7 @@ import { assistance, assistantOf } from "./assist/index.ts";
 import { button, element } from "./dom.ts";
 import type { Step } from "./exercise.ts";
 import { origin, pinText, positionOf, showOrigin } from "./origin.ts";
+import { startOf } from "./start.ts";
 import { backUp, backupsOf, load, save, watch } from "./storage.ts";
 import { wrapping } from "./wrapping.ts";
 
@@ -171,13 +172,8 @@ export class Workspace {
   }
 
   /** Opens the file and the line where the step's work begins. */
-  showStartOf({ where, step }: Step): void {
-    const files = this.files;
-    const words: string[] = where.match(/[\w.]+/g) ?? [];
-    const name = words.find((word) => Object.hasOwn(files, word)) ?? Object.keys(files)[0];
-    const definitions = words.map((word) => `(::|def |function |private |^ {2}|^\\w\\S* )${word}\\(`);
-    const start = new RegExp(step > 0 ? `step ${step}:` : definitions.join("|"), "i");
-    this.show(name, files[name].split("\n").findIndex((line) => start.test(line)) + 1);
+  showStartOf(step: Step): void {
+    this.show(...startOf(step, this.files));
   }
 
   /** Opens the files that the solution changes, beside the reader's own, at the first change. */
@@ -208,12 +204,13 @@ export class Workspace {
   }
 
   /** Highlights a line of the pinned text, such as "node.py:12", or none. The cursor stays where it is. */
-  highlight(place = ""): void {
+  highlight(place = "", scrolls = false): void {
     const [file, line] = place.split(":");
     for (const [name, { view }] of this.#files) {
       view.dispatch({ effects: showOrigin.of(name === file ? Number(line) : 0) });
       const at = positionOf(view.state.field(origin));
-      if (at !== undefined) this.show(name)?.dispatch({ effects: EditorView.scrollIntoView(at, { y: "center" }) });
+      if (!scrolls || at === undefined) continue;
+      this.show(name)?.dispatch({ effects: EditorView.scrollIntoView(at, { y: "center" }) });
     }
   }
 

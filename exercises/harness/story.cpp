@@ -159,7 +159,10 @@ void tell(sim::Moment event) {
       events.back().arrows[0].label == event.arrows[0].label &&
       std::ranges::count(events.back().arrows, event.arrows[0].to, &sim::Arrow::to) == 0;
   if (is_broadcast) return events.back().arrows.push_back(event.arrows[0]);
-  if (events.size() == max_kept_events) events.erase(events.begin());
+  if (events.size() == max_kept_events) {
+    events.erase(events.begin());
+    ++report().omitted;
+  }
   events.push_back(std::move(event));
 }
 

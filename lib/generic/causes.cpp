@@ -491,7 +491,6 @@ std::vector<Cause> causes_of(const Trace& trace, std::size_t limit) {
   while (causes.size() < limit) {
     const auto best = std::ranges::max_element(all, {}, score);
     if (best == all.end() || score(*best) < min_score) break;
-    best->cause.rank = causes.size();
     causes.push_back(best->cause);
     best->interest = 0;
     for (Facts& other : all) {

@@ -16,7 +16,6 @@ struct Cause {
   bool is_disturbed = false;  // a fault affected it directly
   /// Steps that received the same message just before and did nothing yet, as in a quorum.
   std::vector<std::size_t> echoes = {};
-  std::size_t rank = 0;  // 0 is the most important
 };
 
 /// At most `limit`, the most important first. Unrelated and routine steps are left out.

@@ -34,7 +34,7 @@ struct Detail {
   std::size_t items = 0;
   int depth = 0;
 
-  std::string of(const Json& body) const { return cut(body, depth).brief(items); }
+  std::string of(const Json& body) const { return cut(for_display(body), depth).brief(items); }
 
   static Json cut(const Json& value, int levels) {
     if (value.items().empty()) return value;
@@ -136,18 +136,18 @@ class Wording {
     std::string label = step.kind == Step::Kind::timer ? "timer " + step.body.text() : "";
     const auto add = [&](const std::string& fact) { label += (label.empty() ? "" : "; ") + fact; };
     if (step.has_stale_clock) add("its clock reading is from " + time_text(steps_[*step.pause].at));
-    const bool is_drawn_as_save =
-        !step.changes.empty() && step.changes.back().is_saved && !step.places.is_null();
-    if (!step.changes.empty() && !is_drawn_as_save) add("now " + change_text(step.changes.back()));
+    const bool draws_save =
+        !step.places.is_null() && std::ranges::any_of(step.actions, changes_disk);
+    if (!step.changes.empty() && !draws_save) add("now " + change_text(step.changes.back()));
     return label;
   }
 
   static std::string change_text(const Change& change) {
     if (change.after.is_null()) return change.path + " is unset";
-    if (!change.is_partial) return change.path + "=" + change.after.brief(4);
+    if (!change.is_partial) return change.path + "=" + for_display(change.after).brief(4);
     std::string text = change.path;
-    if (!change.before.items().empty()) text += " lacks " + change.before.brief(4);
-    if (!change.after.items().empty()) text += " has " + change.after.brief(4);
+    if (!change.before.items().empty()) text += " lacks " + for_display(change.before).brief(4);
+    if (!change.after.items().empty()) text += " has " + for_display(change.after).brief(4);
     return text;
   }
 
@@ -240,8 +240,7 @@ std::vector<Cause> choose(const Trace& trace, std::size_t space) {
     add(cause);
     for (std::size_t i = cause.step; trace.steps[cause.step].is_crash && i < trace.steps.size();
          ++i) {
-      if (trace.steps[i].trigger == cause.step)
-        add({.step = i, .rank = cause.rank});  // its restart
+      if (trace.steps[i].trigger == cause.step) add({.step = i});  // its restart
     }
     if (rows_in(Wording(trace, more).sentences()) <= space) chosen = std::move(more);
   }

@@ -31,7 +31,7 @@ Json operations_of(const Run& run) {
 
 /// `print{order=1}` becomes `print: order=1`.
 std::string label_of(const Json& body) {
-  std::string label = body.brief(4);
+  std::string label = for_display(body).brief(4);
   const std::size_t brace = body.type().size();
   if (brace == 0 || brace >= label.size() || !label.ends_with('}')) return label;
   label.pop_back();
@@ -73,11 +73,10 @@ void add_input(const Trace& trace, const Step& step, const std::set<ActionId>& d
   }
 }
 
-/// What the step sent, and the first saves of a reader's node, in the order of the calls.
+/// What the step sent, and the saves of a reader's node, in the order of the calls.
 void add_outputs(const Trace& trace, std::size_t index, std::set<ActionId>& drawn,
                  std::vector<sim::Arrow>& arrows) {
   const Step& step = trace.steps[index];
-  int saves_left = step.places.is_null() ? 0 : 2;
   for (std::size_t i = 0; i < step.actions.size(); ++i) {
     const Json& action = step.actions[i];
     const std::string& name = action.at(1).text();
@@ -87,10 +86,11 @@ void add_outputs(const Trace& trace, std::size_t index, std::set<ActionId>& draw
       arrow.label = label_of(body_of(action));
       arrow.arrived = step.arrivals.contains(i) ? std::optional(step.arrivals.at(i)) : std::nullopt;
       drawn.insert({index, i});
-    } else if (changes_disk(action) && saves_left-- > 0) {
+    } else if (changes_disk(action) && !step.places.is_null()) {
       const bool is_save = action.at(0) == "save";
       arrow.label =
-          sim::clipped(is_save ? "saves " + name + " = " + action.at(2).brief(4) : "erases " + name,
+          sim::clipped(is_save ? "saves " + name + " = " + for_display(action.at(2), name).brief(4)
+                               : "erases " + name,
                        sim::event_columns);
       if (step.is_write_lost) arrow.label += " (lost in the crash)";
     }
@@ -105,6 +105,23 @@ bool is_noticed_at(const Step& step, core::Instant at) {
 }
 
 }  // namespace
+
+Json for_display(const Json& value, const std::string& field) {
+  if (value.items().empty()) return value;
+  Json shown = value.keys().empty() ? Json::array() : Json::object();
+  for (std::size_t i = 0; i < value.items().size(); ++i) {
+    const Json& item = value.at(i);
+    if (value.keys().empty()) {
+      shown.push(for_display(item));
+      continue;
+    }
+    const std::string& key = value.keys()[i];
+    const bool is_caller = key == "caller" && std::ranges::count(item.keys(), "client") > 0;
+    const bool repeats_field = key == "type" && item == Json(field);
+    if (!is_caller && !repeats_field) shown.add(key, for_display(item, key));
+  }
+  return shown;
+}
 
 sim::OutputId rejected_output(const Trace& trace) {
   return trace.rejected ? output_of(*trace.rejected) : sim::OutputId{};
@@ -121,7 +138,6 @@ sim::Report report_of(const Trace& trace, const std::vector<Sentence>& sentences
     const Step& step = trace.steps[sentence.causes.front().step];
     const Kind kind = step.is_crash ? Kind::crash : static_cast<Kind>(step.kind);
     sim::Moment event{step.at, sentence.text, kind, {}, step.node, sentence.label, step.until};
-    event.rank = std::ranges::min(sentence.causes, {}, &Cause::rank).rank;
     for (const Cause& cause : sentence.causes) {
       add_input(trace, trace.steps[cause.step], drawn, event.arrows);
       add_outputs(trace, cause.step, drawn, event.arrows);
@@ -138,7 +154,8 @@ sim::Report report_of(const Trace& trace, const std::vector<Sentence>& sentences
   for (std::size_t i = 1; i <= trace.roles.size() && report.state.size() < max_views; ++i) {
     const auto view = trace.views.find(node_name(i));
     if (view != trace.views.end())
-      report.state.push_back({view->first, {view->second.brief()}, names.with_id(view->first)});
+      report.state.push_back(
+          {view->first, {for_display(view->second).brief()}, names.with_id(view->first)});
   }
   report.extra["operations"] = operations_of(trace.run).dump();
   return report;

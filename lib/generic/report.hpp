@@ -18,6 +18,9 @@ struct Sentence {
 
 inline constexpr std::size_t max_views = 7;
 
+/// Without the callers, which only route a reply, and without a type that repeats its field's name.
+Json for_display(const Json& value, const std::string& field = "");
+
 /// Trace::rejected, as the report's arrows know it.
 sim::OutputId rejected_output(const Trace& trace);
 

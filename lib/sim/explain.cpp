@@ -158,14 +158,23 @@ Rows conclusion_of(const RunResult& result, const Account& account) {
   return rows;
 }
 
-std::string laid_out(const std::string& heading, std::vector<TimedEvent> events,
+/// Replaces the earliest events with their count until `space` rows are left. Returns that count.
+std::size_t omit_earliest(std::vector<TimedEvent>& rows, std::size_t space) {
+  if (rows.size() <= space) return 0;
+  const auto begins_event = [](const TimedEvent& row) {
+    return !row.text.starts_with(continuation_indent);
+  };
+  const auto kept =
+      std::find_if(rows.end() - static_cast<std::ptrdiff_t>(space - 1), rows.end(), begins_event);
+  const auto omitted = static_cast<std::size_t>(std::count_if(rows.begin(), kept, begins_event));
+  rows.erase(rows.begin() + 1, kept);
+  const char* noun = omitted == 1 ? " earlier event" : " earlier events";
+  rows.front().text = "  (" + std::to_string(omitted) + noun + " omitted)";
+  return omitted;
+}
+
+std::string laid_out(const std::string& heading, const std::vector<TimedEvent>& events,
                      const std::vector<TimedEvent>& prints, const Rows& conclusion) {
-  const std::size_t space = max_explanation_lines - 1 - conclusion.size();
-  if (events.size() > space) {
-    const std::size_t omitted = events.size() - space + 1;
-    events.erase(events.begin() + 1, events.begin() + static_cast<std::ptrdiff_t>(omitted));
-    events.front().text = "  (" + std::to_string(omitted) + " earlier events omitted)";
-  }
   std::string text;
   const auto add = [&](const std::string& row) { text += clipped(row, max_columns) + "\n"; };
   add(heading);
@@ -187,6 +196,7 @@ struct Explanation {
   std::string heading;
   std::vector<TimedEvent> prints;
   Account account;
+  std::size_t earlier = 0;  // events at the start of the report that the text omits
 };
 
 std::string json_of(const Explanation& explanation) {
@@ -201,8 +211,8 @@ std::string json_of(const Explanation& explanation) {
   return R"({"explanation":)" + wire::json_quoted(explanation.text) + R"(,"heading":)" +
          wire::json_quoted(heading.substr(0, heading.size() - 1)) + R"(,"prints":[)" + prints +
          R"(],"rule":)" + wire::json_quoted(explanation.account.rule) + R"(,"read":)" +
-         wire::json_quoted(explanation.account.reading) + R"(,"report":)" +
-         explanation.account.report + "}";
+         wire::json_quoted(explanation.account.reading) + R"(,"earlier":)" +
+         std::to_string(explanation.earlier) + R"(,"report":)" + explanation.account.report + "}";
 }
 
 std::string explain_as(const std::function<std::string(const Explanation&)>& format,
@@ -217,8 +227,10 @@ std::string explain_as(const std::function<std::string(const Explanation&)>& for
     }
     const std::string heading = heading_of(original, failure, account);
     const Rows conclusion = conclusion_of(result, account);
+    const std::size_t earlier =
+        omit_earliest(account.events, max_explanation_lines - 1 - conclusion.size());
     return format(
-        {laid_out(heading, account.events, prints, conclusion), heading, prints, account});
+        {laid_out(heading, account.events, prints, conclusion), heading, prints, account, earlier});
   };
   std::string basic = text_of(account_of_plan(failure), {});
   if (has_died(failure.result)) return basic;

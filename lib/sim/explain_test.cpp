@@ -181,14 +181,23 @@ TEST_F(ExplainTest, AnyAccountFitsOneScreen) {
   EXPECT_TRUE(text.contains("\nbroken: no-loss: it is gone\nrule: two lines")) << text;
 }
 
-TEST(Report, DrawsAtMostTwentyArrowsAroundItsCause) {
-  Report report;
-  report.events.assign(50, {{}, "", Moment::Kind::message, {{"n1", "n2", "a"}, {"n1", "n3", "a"}}});
-  report.cause = 10;
-  const std::string json = report.json({"no-loss", "Rule: it is gone; it should be there"}, {});
-  for (int event = 0; event < 50; ++event) {
-    EXPECT_EQ(json.contains("\"event\":" + std::to_string(event) + ","), event >= 5 && event < 15);
-  }
+TEST_F(ExplainTest, TheTextAndThePictureOmitTheSameWholeEvents) {
+  program_.narrate = [](const Plan&, const Finding& finding) {
+    const std::string two_rows = std::string(80, 'a') + " " + std::string(20, 'b');
+    Report report;
+    report.events.assign(50, {{}, two_rows, Moment::Kind::message, {{"n1", "n2", "vote"}}});
+    return report.account(finding, {});
+  };
+  const std::string text = explained([](const Plan&) { return violation("no-loss", 50); });
+  int omitted = 50;
+  for (auto at = text.find("s  a"); at != std::string::npos; at = text.find("s  a", at + 1))
+    --omitted;
+  EXPECT_TRUE(text.contains("(" + std::to_string(omitted) + " earlier events omitted)\n  0.000s"))
+      << text;
+  const std::string json = explain_as_json(program_, plan_, {plan_, violation("no-loss", 50)}, 120);
+  EXPECT_TRUE(json.contains("\"earlier\":" + std::to_string(omitted) + ","));
+  for (int event = omitted; event < 50; ++event)
+    EXPECT_TRUE(json.contains("\"event\":" + std::to_string(event) + ","));
 }
 
 TEST(Report, SaysGoesWrongOnlyOfTheRejectedOutput) {
@@ -207,15 +216,6 @@ TEST(Report, SaysGoesWrongOnlyOfTheRejectedOutput) {
   EXPECT_EQ(mark_of({.rejected = {1}}), "0 goes wrong here (sent from node.py:10)");
   EXPECT_EQ(mark_of({.rejected = {3}}), "2 goes wrong here");
   EXPECT_EQ(mark_of({.is_overdue = true}), "2 noticed here");
-}
-
-TEST(Report, DrawsTheRestartOfACrashThatItDraws) {
-  Report report;
-  report.events.assign(200, {{}, "routine"});
-  report.events.front() = {{}, "crashed", Moment::Kind::crash, {}, "n1"};
-  report.events.back() = {{}, "restarted", Moment::Kind::start, {}, "n1"};
-  report.cause = 1;
-  EXPECT_TRUE(report.json({}, {}).contains(R"("drawn":true,"kind":"start")"));
 }
 
 TEST_F(ExplainTest, AnInvalidPlanIsAnError) {

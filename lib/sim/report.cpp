@@ -15,10 +15,7 @@ namespace {
 
 using ActorNames = std::map<std::string, std::string>;
 
-constexpr std::size_t max_arrows = 20;
-constexpr std::size_t max_arrows_of_event = 8;
-constexpr std::size_t max_drawn_events = 14;
-constexpr std::size_t max_lanes = 8;
+constexpr std::size_t max_arrows_of_event = 32;
 constexpr std::size_t max_label = 120;
 
 /// 3 for "n3" and the prefix 'n'. 0 for any other kind of ID.
@@ -56,12 +53,16 @@ ActorNames actor_names(const Report& report) {
 Report completed(Report report, OutputId rejected) {
   report.names = actor_names(report);
   for (Moment& event : report.events) {
-    while (event.arrows.size() > max_arrows_of_event) {
-      event.arrows.erase(event.arrows.end() - (event.arrows.back().shows(rejected) ? 2 : 1));
-    }
     if (event.label.empty() && event.arrows.empty()) event.label = event.text;
     if (event.text.empty()) event.text = event.arrows.empty() ? event.label : event.arrows[0].label;
     if (event.node.empty() && !event.arrows.empty()) event.node = event.arrows[0].from;
+    if (event.arrows.size() > max_arrows_of_event) {
+      const std::string excess = std::to_string(event.arrows.size() - max_arrows_of_event);
+      event.label = "(arrows not drawn: " + excess + ") " + event.label;
+    }
+    while (event.arrows.size() > max_arrows_of_event) {
+      event.arrows.erase(event.arrows.end() - (event.arrows.back().shows(rejected) ? 2 : 1));
+    }
   }
   if (!report.cause && !report.events.empty()) report.cause = report.events.size() - 1;
   return report;
@@ -76,60 +77,19 @@ std::string place_of(const Arrow& arrow, OutputId rejected) {
   return places.size() == 1 ? *places.begin() : "";
 }
 
-/// The event, and for a crash the restart. Nodes that restart together share an event.
-std::vector<std::size_t> with_restart(const std::vector<Moment>& events, std::size_t index) {
-  std::vector<std::size_t> group{index};
-  if (events[index].kind != Moment::Kind::crash) return group;
-  for (std::size_t i = index + 1; i < events.size(); ++i) {
-    if (events[i].kind != Moment::Kind::start) continue;
-    if (events[i].node.empty() || events[i].node == events[index].node) group.push_back(i);
-    if (events[i].node == events[index].node) break;
-  }
-  return group;
-}
-
-/// The marked event, and then as many as fit. Those near it, faults and blamed events win.
-std::set<std::size_t> choose_drawn(const Report& report, std::vector<std::string>& lanes) {
-  const auto rank = [&](std::size_t i) {
-    using enum Moment::Kind;
-    const Moment& event = report.events[i];
-    const std::size_t distance = std::max(i, *report.cause) - std::min(i, *report.cause);
-    if (distance > 0 && event.rank) return *event.rank + 1;
-    const bool is_fault = event.kind == fault || event.kind == crash || event.kind == start;
-    return event.is_blamed || is_fault ? (distance + 2) / 3 : distance;
-  };
-  std::vector<std::size_t> order;
-  order.reserve(report.events.size());
-  for (std::size_t i = 0; i < report.events.size(); ++i) order.push_back(i);
-  std::ranges::stable_sort(order, {}, rank);
-  std::set<std::size_t> drawn;
+/// From left to right. Clients come first, but a single node is placed among them.
+std::vector<std::string> lanes_of(const Report& report) {
   std::set<std::string> actors;
-  std::size_t arrows = 0;
-  for (const std::size_t i : order) {
-    std::set<std::size_t> more_drawn = drawn;
-    std::set<std::string> more = actors;
-    for (const std::size_t added : with_restart(report.events, i)) {
-      if (!more_drawn.insert(added).second) continue;
-      const Moment& event = report.events[added];
-      if (!event.node.empty()) more.insert(event.node);
-      for (const Arrow& arrow : event.arrows) {
-        more.insert({arrow.from, arrow.to});
-        if (arrow.from != arrow.to) ++arrows;
-      }
-    }
-    const bool fits =
-        arrows <= max_arrows && more.size() <= max_lanes && more_drawn.size() <= max_drawn_events;
-    if (!fits && !drawn.empty()) break;
-    drawn = std::move(more_drawn);
-    actors = std::move(more);
+  for (const Moment& event : report.events) {
+    if (!event.node.empty()) actors.insert(event.node);
+    for (const Arrow& arrow : event.arrows) actors.insert({arrow.from, arrow.to});
   }
-  // Clients come first, but a single node stands among them.
-  lanes.assign(actors.begin(), actors.end());
+  std::vector<std::string> lanes(actors.begin(), actors.end());
   std::ranges::stable_sort(lanes, {}, [](const std::string& id) { return number_in(id, 'n'); });
   if (lanes.size() > 2 && number_in(lanes[lanes.size() - 2], 'n') == 0) {
     std::swap(lanes.back(), lanes[lanes.size() / 2]);
   }
-  return drawn;
+  return lanes;
 }
 
 /// Separated by commas, as in a JSON array or object.
@@ -157,7 +117,7 @@ std::string label_json(const std::string& label) {
   return wire::json_quoted(clipped(label, max_label));
 }
 
-std::string event_json(const Moment& event, bool is_drawn) {
+std::string event_json(const Moment& event) {
   constexpr std::array kinds{"request", "message", "timer",   "start", "fault",
                              "note",    "reply",   "missing", "fault", "note"};
   return object_of({{"at", time_json(event.at)},
@@ -167,7 +127,7 @@ std::string event_json(const Moment& event, bool is_drawn) {
                     {"label", label_json(event.label)},
                     {"until", time_json(event.until)},
                     {"blamed", event.is_blamed ? "true" : "false"},
-                    {"drawn", is_drawn ? "true" : "false"}});
+                    {"drawn", "true"}});
 }
 
 std::string arrow_json(const Arrow& arrow, std::size_t event, OutputId rejected) {
@@ -271,13 +231,10 @@ std::string Report::mark_text(OutputId rejected) const {
 std::string Report::json(const Finding& finding, core::Instant at) const {
   const OutputId rejected = finding.evidence.rejected;
   const Report report = completed(*this, rejected);
-  std::vector<std::string> lanes;
-  const std::set<std::size_t> drawn = choose_drawn(report, lanes);
   std::string all_events;
   std::string messages;
   for (std::size_t i = 0; i < events.size(); ++i) {
-    append_item(all_events, event_json(report.events[i], drawn.contains(i)));
-    if (!drawn.contains(i)) continue;
+    append_item(all_events, event_json(report.events[i]));
     for (const Arrow& arrow : report.events[i].arrows)
       append_item(messages, arrow_json(arrow, i, rejected));
   }
@@ -299,7 +256,7 @@ std::string Report::json(const Finding& finding, core::Instant at) const {
                   {"cause", report.cause ? std::to_string(*report.cause) : "-1"},
                   {"cause_label", label_json(cause_label)},
                   {"cause_at", time_json(report.cause ? events[*report.cause].at : at)},
-                  {"actors", array_of(lanes)},
+                  {"actors", array_of(lanes_of(report))},
                   {"names", object_of(all_names)},
                   {"events", "[" + all_events + "]"},
                   {"messages", "[" + messages + "]"},
@@ -314,7 +271,7 @@ std::string Report::json(const Finding& finding, core::Instant at) const {
 Account Report::account(const Finding& finding, core::Instant at) const {
   const OutputId rejected = finding.evidence.rejected;
   const Report report = completed(*this, rejected);
-  const std::string indent(10, ' ');
+  const std::string indent = continuation_indent;
   Account account;
   for (std::size_t i = 0; i < events.size(); ++i) {
     const Moment& event = report.events[i];

@@ -57,8 +57,6 @@ struct Moment {
   std::string label = {};  // by default `text`, unless there are arrows
   std::optional<core::Instant> until = {};
   bool is_blamed = false;
-  /// The lowest are drawn. By default it grows with the distance from the marked event.
-  std::optional<std::size_t> rank = {};
 };
 
 /// The state of one actor. The terminal shows `title`, by default the actor's name.
@@ -102,6 +100,7 @@ std::string client_name(ClientId client);
 
 /// A sentence as the terminal shows it after its time: in one row, or two if it is long.
 inline constexpr std::size_t event_columns = 90;
+inline constexpr const char* continuation_indent = "          ";  // before an event's further rows
 std::vector<std::string> rows_of(const std::string& text);
 /// One line of at most `columns` bytes.
 std::string clipped(std::string text, std::size_t columns);

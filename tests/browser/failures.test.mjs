@@ -1,4 +1,4 @@
-// Every exercise's starter fails with a picture that fits a laptop's screen. FAILURE_SHOTS names a folder for them.
+// Every starter fails with a picture that opens at its mark on a laptop. FAILURE_SHOTS names a folder for them.
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 
@@ -19,7 +19,7 @@ before(async () => {
 });
 after(() => site.close());
 
-/** Runs in the page. An incident shows a whole run, so only the arrows on the screen count. */
+/** Runs in the page. The picture scrolls, so only the arrows on the screen count. */
 function look(editor) {
   const all = (selector) => [...editor.querySelectorAll(selector)].filter((one) => one.checkVisibility());
   const isShown = (one) => {
@@ -34,7 +34,10 @@ function look(editor) {
   const parts = { verdict: '.ex-failure > strong', code: '.ex-origin, .cm-activeLine', mark: 'text.pg-culprit' };
   return {
     unseen: Object.keys(parts).filter((name) => !all(parts[name]).some(isShown)),
-    arrows: all('line.pg-message').filter((one) => one.closest('.pg-steps') || isShown(one)).length,
+    arrows: all('line.pg-message').filter(isShown).length,
+    sourceLines: all('.pg-output small').length,
+    picture: editor.querySelector('.pg-steps')?.textContent ?? '',
+    text: [...editor.querySelectorAll('pre')].map((one) => one.textContent).find((one) => /^Seed \d/.test(one)) ?? '',
     steps: all('.pg-steps li').length,
     overlapping: labels.filter((a) => labels.some((b) => a !== b && overlap(a.box, b.box))).map(({ text }) => text),
   };
@@ -49,10 +52,14 @@ for (const { name, languages } of EXERCISES.filter((one) => !one.name.startsWith
       await page.locator(host).getByRole('button', { name: 'Check', exact: true }).click({ timeout: 0 });
       assert.match(await verdict(), /^Not passed yet/);
       await page.screenshot({ path: `${process.env.FAILURE_SHOTS ?? SHOTS}/${title}.png`, timeout: 0 });
-      const { unseen, arrows, steps, overlapping } = await page.locator(host).evaluate(look);
+      const { unseen, arrows, steps, overlapping, sourceLines, picture, text } = await page.locator(host).evaluate(look);
       assert.deepEqual([...unseen, ...overlapping, ...trouble(page)], []);
       // A starter that sends nothing, such as Raft's first, has steps but no arrows.
       assert.ok(arrows <= MAX_ARROWS && arrows + steps > 0, `${arrows} arrows, ${steps} steps`);
+      assert.ok(sourceLines <= 1);
+      assert.doesNotMatch(picture, /caller=|scenario: /);
+      if (text) assert.equal(steps, text.match(/^ *\d+\.\d+s /gm).length, text);
+      for (const count of text.match(/\d+ (earlier|other) events?/g) ?? []) assert.ok(picture.includes(count), count);
     });
   }
 }

@@ -12,7 +12,6 @@ export interface Step {
   label: string;
   /** The end of a fault. */
   until: number | null;
-  drawn: boolean;
 }
 
 /** A write is an arrow from a node to itself. */
@@ -44,6 +43,10 @@ export interface Explanation {
   actors: string[];
   names: Record<string, string>;
   events: Step[];
+  /** The text omits this many of the first `events`. */
+  earlier: number;
+  /** How many events of the run are not in `events`. */
+  omitted: number;
   messages: Arrow[];
   /** The caption of the state, whose rows are `views`. */
   subject: string;
@@ -63,6 +66,6 @@ export const markOf = (isRejected?: boolean): string => (isRejected ? "✕ Goes 
 export function explanationIn(stdout: string): Explanation | undefined {
   const line = stdout.match(/^\{"(?:explanation|test)":[^\n]*/m);
   if (!line) return undefined;
-  const { report, explanation: text, rule, read } = JSON.parse(line[0]);
-  return { ...report, text, rule, read };
+  const { report, explanation: text, rule, read, earlier = 0 } = JSON.parse(line[0]);
+  return { ...report, text, rule, read, earlier };
 }

@@ -40,9 +40,9 @@ export function recordingOf(exercise: Exercise, { run, what = "", explanation }:
   return recording;
 }
 
-/** The picture of a run has its own words, such as "hut46.jpg" for "photo 46". */
+/** The picture of a run has its own words, such as "Ann" for "client 1". */
 export function inWordsOf(recording: Recording, { what, explanation, ...rest }: Failure): Failure {
-  const reworded = (text: string) => recording.rename(text.replace(/\b[Pp]hoto[= ](?=\d)/g, "photo "));
+  const reworded = (text: string) => recording.rename(text);
   const labeled = <Item extends { label: string }>(item: Item): Item => ({ ...item, label: reworded(item.label) });
   return {
     ...rest,

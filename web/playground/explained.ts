@@ -8,6 +8,8 @@ import { CROSS, HEAD } from "./diagram.ts";
 import { GoodputChart } from "./goodput.ts";
 import type { Recording } from "./recording.ts";
 import { sceneAt } from "./scene.ts";
+import { counted } from "./systems/drawings.ts";
+import { hasGoodput } from "./systems/load.ts";
 import { seconds } from "./systems/system.ts";
 
 /** A message that takes longer than this says so. */
@@ -18,8 +20,8 @@ const AFTER_CAUSE_PX = 40;
 /** An actor's place, as a fraction of the width. */
 type Place = (actor: string) => number;
 
-/** Highlights a line of the reader's code, such as "node.py:12". */
-type ShowLine = (line: string) => void;
+/** Highlights a line of the reader's code, such as "node.py:12". Only a click may scroll the editor. */
+type ShowLine = (line: string, isClicked: boolean) => void;
 
 function shape(tag: "svg" | "line" | "path" | "text", attributes: object, ...children: (Node | string)[]): SVGElement {
   const made = makeSvg(tag);
@@ -64,17 +66,17 @@ function selectable(drawn: Element[], { from, to, place }: Arrow): HTMLElement {
   if (!place) return element("div", { ariaHidden: "true" }, ...drawn);
   const origin = `${from === to ? "saved" : "sent"} from ${place}`;
   drawn[0].firstElementChild?.append(" ", element("small", {}, origin));
-  return element("button", { type: "button", className: "pg-output", value: place }, ...drawn);
+  return element("button", { type: "button", className: "pg-output", value: place, title: origin }, ...drawn);
 }
 
 /** At first, the output directly above the mark is selected. */
 function connectToCode(list: HTMLElement, showLine?: ShowLine): void {
   const outputs = [...list.querySelectorAll("button")];
-  const select = (chosen?: HTMLButtonElement) => {
+  const select = (chosen?: HTMLButtonElement, isClicked = false) => {
     for (const output of outputs) output.ariaPressed = String(output === chosen);
-    if (chosen) showLine?.(chosen.value);
+    if (chosen) showLine?.(chosen.value, isClicked);
   };
-  for (const output of outputs) output.onclick = () => select(output);
+  for (const output of outputs) output.onclick = () => select(output, true);
   select(outputs.find((output) => output.nextElementSibling?.querySelector(".pg-why")));
 }
 
@@ -84,9 +86,9 @@ function drawMark(x: number, isRejected: boolean, why: string): HTMLElement {
 }
 
 /** The crashes and pauses that last through an event, as bars on their lanes. */
-function drawOutages({ events }: Explanation, index: number, place: Place): HTMLElement[] {
-  return events.slice(0, index).flatMap(({ kind, node, until, drawn }, fault) => {
-    if (kind !== "fault" || !drawn || !node || (until ?? 0) <= events[index].at) return [];
+function drawOutages({ events, actors }: Explanation, index: number, place: Place): HTMLElement[] {
+  return events.slice(0, index).flatMap(({ kind, node, until }, fault) => {
+    if (kind !== "fault" || !node || !actors.includes(node) || (until ?? 0) <= events[index].at) return [];
     const hasRestarted = events.slice(fault, index + 1).some((one) => one.kind === "start" && one.node === node);
     if (hasRestarted) return [];
     const bar = element("i", { className: "pg-outage" });
@@ -124,14 +126,26 @@ function drawEvent(explanation: Explanation, index: number): HTMLElement {
   return row;
 }
 
-function drawEvents(explanation: Explanation, showLine?: ShowLine): HTMLElement {
-  const { actors, names, events } = explanation;
+/** In the same words as the text. */
+function drawOmissions(earlier: number, others: number): HTMLElement | string {
+  const counts = [
+    earlier > 0 && `${counted(earlier, "earlier event")} omitted.`,
+    others > 0 && `${counted(others, "other event")} ${others === 1 ? "is" : "are"} not shown.`,
+  ].filter(Boolean);
+  return counts.length > 0 ? element("div", { className: "pg-omitted" }, counts.join(" ")) : "";
+}
+
+function drawEvents(whole: Explanation, showLine?: ShowLine): HTMLElement {
+  const { names, events, messages, earlier, omitted, cause } = whole;
+  const first = Math.max(0, Math.min(earlier, cause));
+  const ends = messages.flatMap(({ event, from, to }) => (event >= first ? [from, to] : []));
+  const active = new Set([...ends, ...events.slice(first).map(({ node }) => node)]);
+  const actors = whole.actors.filter((actor) => active.has(actor));
+  const explanation = { ...whole, actors };
   const lanes = actors.map((actor) => element("span", {}, names[actor]));
   const list = element("ol", {});
-  list.style.setProperty("--lanes", String(actors.length));
   let shownTime = events.some(({ at }) => at > 0) ? "" : seconds(0, 3);
-  for (const [index, { at, drawn }] of events.entries()) {
-    if (!drawn && actors.length > 0) continue; // without lanes, nothing says which events matter
+  for (const [index, { at }] of [...events.entries()].slice(first)) {
     const [row, time] = [drawEvent(explanation, index), seconds(at - (at % 1000), 3)];
     if (time !== shownTime) row.prepend(element("time", {}, time));
     shownTime = time;
@@ -140,18 +154,21 @@ function drawEvents(explanation: Explanation, showLine?: ShowLine): HTMLElement 
   connectToCode(list, showLine);
   const heading = element("div", { className: "pg-lanes", ariaHidden: "true", hidden: lanes.length === 0 }, ...lanes);
   const view = element("div", { className: "pg-steps", role: "group", ariaLabel: "What happened" }, heading, list);
+  view.append(drawOmissions(first, omitted));
+  view.style.setProperty("--lanes", String(actors.length));
   new ResizeObserver(() => {
-    const cause = list.querySelector<HTMLElement>(".pg-cause");
-    if (!cause) return;
-    const lowest = cause.offsetTop + cause.offsetHeight + AFTER_CAUSE_PX - view.clientHeight;
-    view.scrollTop = Math.min(lowest, cause.offsetTop - heading.offsetHeight);
+    const mark = list.querySelector(".pg-why")?.getBoundingClientRect();
+    if (!mark) return;
+    const frame = view.getBoundingClientRect();
+    view.scrollTop += mark.bottom + AFTER_CAUSE_PX - frame.bottom;
+    view.scrollLeft += mark.right - frame.left - view.clientWidth;
   }).observe(view);
   return view;
 }
 
-/** The chart of a run under load, or the rows of a lesson's picture that mark something as wrong. */
+/** The chart of an overload, or the rows of a lesson's picture that mark something as wrong. */
 function drawLesson({ at, cause_at }: Explanation, recording: Recording): HTMLElement | undefined {
-  if (recording.isUnderLoad) {
+  if (hasGoodput(recording.run)) {
     const chart = new GoodputChart();
     chart.draw(recording, recording.end);
     return Object.assign(chart.element, { hidden: false });

@@ -9,6 +9,7 @@ import { type Panel, Panels } from "./panels.ts";
 import type { Judge } from "./promises.ts";
 import type { Recording } from "./recording.ts";
 import { sceneAt } from "./scene.ts";
+import { hasGoodput } from "./systems/load.ts";
 import type { Actor } from "./systems/system.ts";
 import { Transport } from "./transport.ts";
 
@@ -132,7 +133,7 @@ export class Viewer {
     setText(this.#paused, isPlaying ? "" : isWaiting ? "Paused: press Play to let time pass" : "Paused");
     this.element.classList.toggle("pg-waiting", isWaiting);
     this.#panels.draw(recording, now);
-    this.#goodput.element.hidden = !recording.isUnderLoad;
+    this.#goodput.element.hidden = !hasGoodput(recording.run);
     if (!this.#goodput.element.hidden) this.#goodput.draw(recording, now);
     if (this.#controller) this.#drawActions(recording, now, this.#controller);
     this.#controller?.onDraw(now);

@@ -1,5 +1,5 @@
 // Three phones and their tags.
-import { missing, tags } from "../../web/playground/systems/drawings.ts";
+import { aliasOf, missing, tags } from "../../web/playground/systems/drawings.ts";
 import { pictureOf } from "../../web/playground/systems/generic.ts";
 import { unique } from "../../web/playground/systems/system.ts";
 
@@ -11,7 +11,7 @@ export const ownerOf = (phone: string): string => phone.replace("n", "c");
 const TAGS = ["owl", "fog", "ice", "elk", "sun", "hut", "pine", "lake", "peak", "snow", "dusk", "trail"];
 
 /** In the code, a tag is a number. */
-const nameOf = (tag: number): string => `“${unique(TAGS, Math.abs(tag))}”`;
+const nameOf = (tag: number): string => aliasOf(String(tag), `“${unique(TAGS, Math.abs(tag))}”`);
 const named = (numbers: number[]): string[] => numbers.map(nameOf);
 
 export const picture = pictureOf({

@@ -1,6 +1,6 @@
 // What the database, the cache and each member hold.
 import type { Data } from "../../web/engine/events.ts";
-import { counted, type Item, marked, received, tags, value } from "../../web/playground/systems/drawings.ts";
+import { aliasOf, counted, type Item, marked, received, tags, value } from "../../web/playground/systems/drawings.ts";
 import { type Lesson, pictureOf } from "../../web/playground/systems/generic.ts";
 import { type System, unique } from "../../web/playground/systems/system.ts";
 import type { Operation, World } from "../../web/playground/systems/world.ts";
@@ -8,7 +8,7 @@ import type { Operation, World } from "../../web/playground/systems/world.ts";
 const CAPTIONS = ["Owl", "Barn owl", "Tawny owl", "Eagle owl", "Snowy owl"];
 const CLIENT_TIMEOUT_US = 1_000_000;
 
-const captionOf = (number: number): string => `“${unique(CAPTIONS, number)}”`;
+const captionOf = (number: number): string => aliasOf(`value ${number}`, `“${unique(CAPTIONS, number)}”`);
 const queued = (count: number): string => `${counted(count, "select")} queued`;
 
 /** Whether a write that was acknowledged before `at` had replaced this value. */

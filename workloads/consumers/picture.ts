@@ -34,7 +34,7 @@ export const picture = pictureOf({
           ...(offsets ? [value("next offset", offsets[PARTITION])] : []),
         ];
       },
-      changed: () => "counts the batch",
+      changed: ({ views }, { views: old }) => (JSON.stringify(views) === JSON.stringify(old) ? "" : "counts the batch"),
     },
     consumer: {
       draw: () => [],

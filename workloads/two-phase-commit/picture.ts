@@ -9,7 +9,7 @@ const hasSent = ({ self, messages }: World, type: string, order: number): boolea
   messages.some(({ from, body }) => from === self && body.type === type && body.order === order);
 
 const atShop: Standing = (order, { voting, committed }, world) => {
-  if (order in voting) return { text: "collecting votes", note: `${voting[order].length} of 2`, tone: "accent" };
+  if (order in voting) return { text: "collecting votes", tone: "accent" };
   if (committed.includes(order)) return { text: "committed", tone: "good" };
   if (hasSent(world, "commit", order)) return marked("no record", "it forgot that it had sent commit");
   return hasSent(world, "abort", order) ? { text: "aborted", tone: "bad" } : "no record";

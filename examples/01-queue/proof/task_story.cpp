@@ -506,7 +506,6 @@ sim::Account TaskStory::explanation(const sim::Finding& finding) const {
   std::ranges::transform(told, std::back_inserter(report.events), moment_of);
   report.subject = "The leases on " + queue::name_of(task_);
   for (const auto& [actor, state] : states_) report.state.push_back({actor, {state}});
-  if (shows_undone) (report.events.rbegin() + (undone - told.rbegin()))->rank = 0;
   report.mark(finding.evidence, now_, last_turn_);
   // The page draws a photo wherever it is named.
   const std::string task = queue::name_of(task_);

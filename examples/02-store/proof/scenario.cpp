@@ -15,7 +15,8 @@ sim::ScriptedRun play_topic(const Topic& topic, sim::Transcript* transcript) {
   sim::ScriptedRun all;
   for (const Topic::Case& one : topic.cases) {
     Scenario scenario(one.nodes, topic.has_operator, transcript);
-    scenario.note("scenario: " + std::string(one.about), sim::Moment::Kind::note);
+    // This separates the cases in a replay. It is not an event, because the case may end earlier.
+    if (transcript != nullptr) transcript->line({}, "script", "tests", std::string(one.about));
     scenario.report_as(topic.checker);
     one.play(scenario);
     sim::ScriptedRun run = scenario.result();

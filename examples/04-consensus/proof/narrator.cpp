@@ -385,10 +385,9 @@ std::vector<Narrator::Event> Narrator::events_about_contents(const sim::Finding&
 }
 
 /// Joins equal sentences of different nodes. If there are too many, drops the oldest routine ones.
-std::vector<sim::Moment> Narrator::moments(const std::vector<Event>& events,
-                                           sim::OutputId rejected) {
+sim::Report Narrator::report_of(const std::vector<Event>& events, sim::OutputId rejected) {
   constexpr auto routine = std::to_array<std::string_view>({"append", "refusal", "reply"});
-  constexpr std::ptrdiff_t screen = 24;
+  constexpr std::ptrdiff_t screen = 23;
   constexpr std::size_t always_shown = 8;
   std::vector<Event> joined;
   for (const Event& event : events) {
@@ -401,7 +400,7 @@ std::vector<sim::Moment> Narrator::moments(const std::vector<Event>& events,
     }
   }
   std::ptrdiff_t excess = std::ssize(joined) - screen;
-  std::vector<sim::Moment> all;
+  sim::Report report;
   for (std::size_t i = 0; i < joined.size(); ++i) {
     Event& event = joined[i];
     const bool is_failure = !event.failure.empty();
@@ -413,11 +412,12 @@ std::vector<sim::Moment> Narrator::moments(const std::vector<Event>& events,
     if (is_routine && i + always_shown < joined.size() && excess-- > 0) continue;
     std::ranges::stable_sort(event.nodes);
     const std::string subject = event.nodes.empty() ? "" : sim::node_list(event.nodes) + " ";
-    all.push_back({event.at, subject + event.sentence,
-                   event.arrows.empty() ? event.kind : Kind::message, event.arrows,
-                   event.nodes.size() == 1 ? sim::id_of(event.nodes[0]) : event.lane});
+    report.events.push_back({event.at, subject + event.sentence,
+                             event.arrows.empty() ? event.kind : Kind::message, event.arrows,
+                             event.nodes.size() == 1 ? sim::id_of(event.nodes[0]) : event.lane});
   }
-  return all;
+  report.omitted = joined.size() - report.events.size();
+  return report;
 }
 
 /// Up to twelve indexes, around that index, or the last twelve for index 0.
@@ -447,13 +447,12 @@ void Narrator::add_logs(Index around, sim::Report& report) const {
 }
 
 sim::Account Narrator::account(const sim::Finding& finding) const {
-  sim::Report report;
   const bool is_about_contents = breaks(finding, Rule::linearizability) ||
                                  breaks(finding, Rule::same_state) ||
                                  breaks(finding, Rule::exactly_once);
-  report.events =
-      moments(is_about_contents ? events_about_contents(finding) : events_with_receipts(),
-              finding.evidence.rejected);
+  sim::Report report =
+      report_of(is_about_contents ? events_about_contents(finding) : events_with_receipts(),
+                finding.evidence.rejected);
   add_logs(finding.evidence.index, report);
   report.mark(finding.evidence, now_, last_turn_);
   sim::Account account = report.account(finding, now_);

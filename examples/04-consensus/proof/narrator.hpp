@@ -81,7 +81,7 @@ class Narrator {
   void on_response(core::NodeId node, const RequestKey& key, const Result& result);
   std::vector<Event> events_with_receipts() const;
   std::vector<Event> events_about_contents(const sim::Finding& finding) const;
-  static std::vector<sim::Moment> moments(const std::vector<Event>& events, sim::OutputId rejected);
+  static sim::Report report_of(const std::vector<Event>& events, sim::OutputId rejected);
   bool has_disk(core::NodeId node) const { return has_disks_ && !played_.contains(node); }
 
   core::Instant now_;

@@ -7,7 +7,6 @@ namespace raft {
 namespace {
 
 void two_candidates(ScriptedCluster& cluster) {
-  cluster.note("nodes 1 and 2 time out together, and both reach node 3");
   cluster.campaign(1);
   cluster.campaign(2);
   cluster.deliver(cluster.take(1, 3));
@@ -17,7 +16,7 @@ void two_candidates(ScriptedCluster& cluster) {
   cluster.deliver(cluster.take(3, 1));
   cluster.deliver(cluster.take(4, 1));
   cluster.replicate(1, {3, 4});
-  cluster.note("node 2's request reaches node 4 after the new leader's heartbeats");
+  cluster.note("node 2's messages to node 4 were delayed until now");
   cluster.deliver(cluster.history(2, 4));
 }
 
@@ -26,19 +25,19 @@ void late_votes(ScriptedCluster& cluster) {
   cluster.deliver(cluster.take(1, 2));
   cluster.deliver(cluster.take(1, 3));
   const auto old_request = cluster.take(1, 5);
-  cluster.note("node 2's vote arrives twice, and node 3's only in the next election");
+  cluster.note("the network duplicates node 2's messages to node 1, and delays node 3's");
   cluster.deliver(cluster.history(2, 1));
   cluster.deliver(cluster.take(2, 1));
   cluster.campaign(1);
   cluster.deliver(cluster.take(1, 4));
   cluster.deliver(cluster.take(4, 1));
+  cluster.note("node 3's delayed messages reach node 1");
   cluster.deliver(cluster.take(3, 1));
-  cluster.note("node 5 learns the new term from a rejection, then receives node 1's first request");
   cluster.campaign(5);
   cluster.deliver(cluster.take(5, 4));
   cluster.deliver(cluster.take(4, 5));
+  cluster.note("node 1's first messages to node 5 were delayed until now");
   cluster.deliver(old_request);
-  cluster.note("node 1 moves two terms ahead, and denies node 2 its vote");
   cluster.campaign(1);
   cluster.campaign(1);
   cluster.campaign(2);
@@ -73,7 +72,7 @@ void minority_leader(ScriptedCluster& cluster) {
 
 void outdated_candidate(ScriptedCluster& cluster) {
   cluster.elect(1, {2, 3});
-  cluster.note("node 1 takes three writes, but reaches only node 2");
+  cluster.note("node 1 can reach only node 2");
   cluster.write(1);
   cluster.write(1);
   cluster.write(1);
@@ -82,24 +81,22 @@ void outdated_candidate(ScriptedCluster& cluster) {
   cluster.replicate(3, {4, 5});
   cluster.write(3);
   cluster.replicate(3, {4});
-  cluster.note("node 2 times out; its log is longer than node 4's, but older");
   cluster.elect(2, {4});
-  cluster.note("node 5 times out; its log is shorter than node 4's");
   cluster.elect(5, {4});
 }
 
 void figure_8(ScriptedCluster& cluster) {
   cluster.elect(1, {2, 3});
-  cluster.note("node 1 takes a write, but reaches only node 2");
+  cluster.note("node 1 can reach only node 2");
   cluster.write(1);
   cluster.replicate(1, {2});
   cluster.elect(5, {3, 4});
-  cluster.note("node 5 takes a write, but reaches nobody");
+  cluster.note("node 5 can reach no other node");
   cluster.write(5);
   cluster.replicate(5, {});
   cluster.elect(1, {2, 3});
   cluster.replicate(1, {2});
-  cluster.note("node 1 copies its old entries to node 3; node 5 could still win and replace them");
+  cluster.note("node 1 can reach node 3");
   cluster.replicate(1, {3});
   cluster.elect(5, {2, 3, 4});
   cluster.replicate(5, {1, 2, 3, 4});
@@ -115,14 +112,14 @@ void late_acks(ScriptedCluster& cluster) {
   cluster.write(3);
   cluster.replicate(3, {1, 4, 5});
   cluster.elect(1, {4, 5});
-  cluster.note("node 1 has replaced the entries that node 2 has, and now reaches only node 4");
+  cluster.note("node 1 can reach only node 4");
   cluster.write(1);
   cluster.write(1);
   cluster.replicate(1, {4});
   cluster.note("duplicates of node 2's old replies arrive");
   cluster.deliver(cluster.history(2, 1));
   cluster.replicate(1, {4});
-  cluster.note("node 1 reaches node 2, whose log is long enough but has other entries");
+  cluster.note("node 1 can reach node 2 again");
   cluster.replicate(1, {2, 4});
 }
 

@@ -1,5 +1,6 @@
 // A lesson's picture for the reader's own nodes, whose state and messages may differ from the lesson's.
 import { drawView } from "./defaults.ts";
+import { withoutAliases } from "./drawings.ts";
 import { type Lesson, pictureOf, type Role } from "./generic.ts";
 import type { System } from "./system.ts";
 import type { View } from "./world.ts";
@@ -10,7 +11,7 @@ const isSound = (result: unknown): boolean => !/undefined|NaN|\[object /.test(JS
 function guarded<Args extends unknown[], Result>(describe?: (...args: Args) => Result) {
   return (...args: Args): Result | undefined => {
     try {
-      const result = describe?.(...args);
+      const result = withoutAliases(() => describe?.(...args));
       return isSound(result) ? result : undefined;
     } catch {
       return undefined;
@@ -40,9 +41,9 @@ function mapped<From, To>(record: Record<string, From> = {}, change: (one: From)
 }
 
 /** A check's run has no members, so a lesson that names its nodes after them gets the roles' names instead. */
-export function adapted({ names, roles, client, types, routine, reword }: Lesson): System {
+export function adapted({ names, roles, client, types, routine }: Lesson): System {
   const isPersonal = names?.some((name) => name.includes("'s"));
   const own: Lesson = { roles: mapped(roles, adaptedRole), types: mapped(types, guarded) };
   if (client) own.client = guarded((operations, world) => (operations.length > 0 ? client(operations, world) : []));
-  return { ...pictureOf({ ...own, names: isPersonal ? [] : names, routine, reword }), isAdapted: true };
+  return { ...pictureOf({ ...own, names: isPersonal ? [] : names, routine }), isAdapted: true };
 }

@@ -8,9 +8,26 @@ const PHOTOS = ["owl", "sunset", "heron", "wren", "peak", "hut", "lake", "crane"
 
 const chipOf = (item: Item): Chip => (typeof item === "object" ? item : { text: String(item) });
 
+let usesAliases = true;
+
+/** A lesson's name for a number in the code, such as “owl” for tag 0. */
+export const aliasOf = (plain: string, alias: string): string => (usesAliases ? alias : plain);
+
+/** The reader's own messages and state show the numbers, so the picture beside them must show the numbers too. */
+export function withoutAliases<Result>(describe: () => Result): Result {
+  usesAliases = false;
+  try {
+    return describe();
+  } finally {
+    usesAliases = true;
+  }
+}
+
 /** A name for the photo with this number, from 1 on. Wherever it appears, it gets a small picture. */
-export const photo = (number: number): string =>
-  `${PHOTOS[Math.max(0, number - 1) % PHOTOS.length]}${number > PHOTOS.length ? number : ""}.jpg`;
+export function photo(number: number): string {
+  const subject = PHOTOS[Math.max(0, number - 1) % PHOTOS.length];
+  return aliasOf(`photo ${number}`, `${subject}${number > PHOTOS.length ? number : ""}.jpg`);
+}
 
 /** Replaces "photo 2" in a finding with that photo's name. */
 export const namePhotos = (text: string): string =>

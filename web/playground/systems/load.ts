@@ -8,6 +8,8 @@ export const SECOND = 1_000_000;
 export type Rates = Record<"requests" | "jobs" | "served" | "rejected", number>;
 
 export const hasLoad = (run: Run): boolean => run.plan.includes('"repeat":');
+/** Only the overload lesson has jobs and goodput. Other workloads use a load just to send many requests. */
+export const hasGoodput = (run: Run): boolean => run.system === "overload" && hasLoad(run);
 
 /** For each whole second of the run's events, which may stop soon after a finding. */
 export const ratesOf = oncePer((run: Run): Rates[] => {
@@ -32,8 +34,8 @@ export const underLoad = (picture: System): System => ({
     const views = picture.observe(cast, SILENT);
     const rates = ratesOf(cast.run);
     for (const [index, { requests, jobs, served, rejected }] of rates.entries()) {
-      const text =
-        `In the last second: ${requests} requests, ${jobs} jobs sent, ${served} served, ${rejected} rejected.`;
+      const sent = hasGoodput(cast.run) ? `${jobs} jobs sent, ` : "";
+      const text = `In the last second: ${requests} requests, ${sent}${served} served, ${rejected} rejected.`;
       say({ at: (index + 1) * SECOND, text, tone: served === 0 && requests > 0 ? "warning" : "good" });
     }
     return {

@@ -109,10 +109,11 @@ export function timelineOf(nodes, prefix, termName = 'term') {
     if (isSame) last.nodes.add(prefix + event.node);
     else lines.push({ ...event, nodes: new Set([prefix + event.node]) });
   }
+  const inTerm = (term = 0) => (term ? ` (${termName} ${term})` : '');
   return lines.slice(-MAX_SHOWN).reverse().map(({ node, nodes: names, number, at_ms, term, text, mood }) => ({
     id: `${node} ${at_ms} ${number}`,
     time: new Date(at_ms).toLocaleTimeString('en-GB'),
-    text: `${listOf([...names].sort())} ${text.replace(/node (?=\d)/g, prefix)}${term ? ` (${termName} ${term})` : ''}.`,
+    text: `${listOf([...names].sort())} ${text.replace(/node (?=\d)/g, prefix)}${inTerm(term)}.`,
     mood,
   }));
 }

@@ -52,7 +52,8 @@ for (const { name, languages } of EXERCISES.filter((one) => !one.name.startsWith
       await page.locator(host).getByRole('button', { name: 'Check', exact: true }).click({ timeout: 0 });
       assert.match(await verdict(), /^Not passed yet/);
       await page.screenshot({ path: `${process.env.FAILURE_SHOTS ?? SHOTS}/${title}.png`, timeout: 0 });
-      const { unseen, arrows, steps, overlapping, sourceLines, picture, text } = await page.locator(host).evaluate(look);
+      const shown = await page.locator(host).evaluate(look);
+      const { unseen, arrows, steps, overlapping, sourceLines, picture, text } = shown;
       assert.deepEqual([...unseen, ...overlapping, ...trouble(page)], []);
       // A starter that sends nothing, such as Raft's first, has steps but no arrows.
       assert.ok(arrows <= MAX_ARROWS && arrows + steps > 0, `${arrows} arrows, ${steps} steps`);

@@ -63,8 +63,8 @@ class Host:
         last_write = writes[-1]["seq"] if writes else "0"
         recovered = {"log": writes, "last_control": last_write, "snapshot": [], "covered": "0", "last_bulk": "0"}
         self.step({"type": "start", "recovered": recovered, "incarnation": str(incarnation)})
-        await self.peers.start()
         server = await HttpServer(options, [*self.routes(), ("GET", "/health", self.health)]).start()
+        await self.peers.start()
         print(f"Listening on http://{options.listen}:{options.port}, "
               f"with data in {options.data_dir} (incarnation {incarnation})\n{NOTICE}")
         await server.serve_forever()

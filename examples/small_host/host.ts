@@ -47,9 +47,9 @@ export abstract class Host {
       const lastWrite = writes.at(-1)?.seq ?? "0";
       const recovered = { log: writes, last_control: lastWrite, snapshot: [], covered: "0", last_bulk: "0" };
       this.step({ type: "start", recovered, incarnation: String(incarnation) });
-      await this.peers.start();
       const health: Route = ["GET", "/health", () => jsonResponse(200, { status: "ok" })];
       await startHttpServer(this.options, [...this.routes(), health]);
+      await this.peers.start();
       console.log(`Listening on http://${listen}:${port}, with data in ${dataDir} (incarnation ${incarnation})`);
       console.log(NOTICE);
     } catch (error) {

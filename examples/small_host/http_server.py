@@ -106,7 +106,7 @@ async def read_body(request: Request, reader: asyncio.StreamReader, writer: asyn
 
 
 async def disconnected(reader: asyncio.StreamReader) -> None:
-    """Discards input until the client closes the connection."""
+    """Discards input until the other side closes the connection."""
     try:
         while await reader.read(2**16):
             pass

@@ -5,10 +5,13 @@ Each message is one line of JSON. Cores expect messages to be lost, so nothing h
 
 import asyncio
 import json
+import os
 import socket
+import sys
 from collections.abc import Callable
 from contextlib import closing, suppress
 
+from .http_server import disconnected
 from .log import Json
 from .options import Options
 
@@ -17,6 +20,31 @@ MAX_UNSENT_BYTES = 4 * 2**20
 MAX_CONNECTIONS = 64
 CONNECT_TIMEOUT_S = 2
 RECONNECT_DELAY_S = 0.1
+SILENCE_TIMEOUT_MS = 3000
+
+
+def close_when_silent(writer: asyncio.StreamWriter) -> None:
+    """TCP doubles its delay between retransmissions, so after a partition, a new connection works much sooner."""
+    if sys.platform == "linux":
+        connection = writer.get_extra_info("socket")
+        connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_USER_TIMEOUT, SILENCE_TIMEOUT_MS)
+        connection.setsockopt(socket.SOL_SOCKET, socket.SO_KEEPALIVE, 1)  # probe an idle connection every second
+        connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_KEEPIDLE, 1)
+        connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_KEEPINTVL, 1)
+
+
+def cause_of(error: OSError) -> str:
+    if isinstance(error, socket.gaierror):
+        return "Host not found"
+    return os.strerror(error.errno) if error.errno else "Connection timed out"
+
+
+def warn_unless_listening(name: str, listening: list[str]) -> None:
+    with suppress(OSError):  # the name is unknown
+        if "0.0.0.0" in listening or socket.gethostbyname(name) in listening:
+            return
+    print(f"Warning: --peers lists this node at {name}, but it listens on {listening[0]}. "
+          "Set --peer-listen to an IP address that the other nodes can reach.")
 
 
 class Peers:
@@ -29,20 +57,31 @@ class Peers:
 
     async def start(self) -> None:
         if self.others:
-            _, port = self.options.addresses[self.options.id]
-            await asyncio.start_server(self.accept, self.options.peer_listen, port, limit=MAX_LINE_BYTES)
+            name, port = self.options.addresses[self.options.id]
+            server = await asyncio.start_server(self.accept, self.options.peer_listen, port, limit=MAX_LINE_BYTES)
+            warn_unless_listening(name, [listener.getsockname()[0] for listener in server.sockets])
         self.tasks = [asyncio.create_task(self.stay_connected(peer)) for peer in self.others]
 
     async def stay_connected(self, peer: int) -> None:
         name, port = self.options.addresses[peer]
+        in_outage = False
         while True:
-            with suppress(OSError):  # the peer is down or unreachable
+            try:
                 # Look up the name each time, because a restarted container may have a new address.
                 address = await asyncio.to_thread(socket.gethostbyname, name)
                 reader, writer = await asyncio.wait_for(asyncio.open_connection(address, port), CONNECT_TIMEOUT_S)
+            except OSError as error:
+                if not in_outage:
+                    print(f"Cannot reach node {peer} at {name}:{port}: {cause_of(error)}. Retrying.")
+                in_outage = True
+            else:
+                if in_outage:
+                    print(f"Connected to node {peer} at {name}:{port}")
+                in_outage = False
                 self.outgoing[peer] = writer
-                with closing(writer):
-                    await reader.read(1)  # the peer sends nothing here, so this waits until the connection ends
+                with closing(writer), suppress(OSError):
+                    close_when_silent(writer)
+                    await disconnected(reader)
             await asyncio.sleep(RECONNECT_DELAY_S)
 
     # ANCHOR: send
@@ -61,6 +100,7 @@ class Peers:
         self.incoming += 1
         try:
             if self.incoming <= MAX_CONNECTIONS:
+                close_when_silent(writer)
                 await self.receive(reader)
         except (ValueError, RecursionError, asyncio.LimitOverrunError):
             print("Closed a connection that sent no valid message. Do all nodes have the same --peers?")

@@ -3,8 +3,9 @@
 // Each message is one line of JSON. Cores expect messages to be lost, so nothing here retries a message.
 import { lookup } from "node:dns/promises";
 import { once } from "node:events";
-import { createServer, Socket } from "node:net";
+import { type AddressInfo, createServer, Socket } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
+import { getSystemErrorMap } from "node:util";
 import type { Json } from "./log.ts";
 import type { Address, Options } from "./options.ts";
 
@@ -13,8 +14,32 @@ const MAX_UNSENT_BYTES = 4 * 2 ** 20;
 const MAX_CONNECTIONS = 64;
 const CONNECT_TIMEOUT_MS = 2000;
 const RECONNECT_DELAY_MS = 100;
+const KEEPALIVE_MS = 1000;
+const SILENCE_TIMEOUT_MS = 3000;
 
 type Deliver = (sender: number, message: Json) => void;
+
+/**
+ * TCP doubles its delay between retransmissions, so after a partition, a new connection works much sooner.
+ * Node cannot set TCP_USER_TIMEOUT, so this watches for the keepalive bytes that the peer's accept() sends.
+ */
+function closeWhenSilent(socket: Socket): void {
+  const timer = setTimeout(() => socket.destroy(), SILENCE_TIMEOUT_MS);
+  socket.on("data", () => timer.refresh());
+}
+
+function causeOf({ syscall, errno = 0 }: NodeJS.ErrnoException): string {
+  if (syscall === "getaddrinfo") return "host not found";
+  return getSystemErrorMap().get(errno)?.[1] ?? "connection timed out";
+}
+
+async function warnUnlessListening(name: string, listening: string): Promise<void> {
+  if (listening === "0.0.0.0" || listening === "::") return;
+  const found = await lookup(name, 4).catch(() => undefined);
+  if (found?.address === listening) return;
+  const advice = "Set --peer-listen to an IP address that the other nodes can reach.";
+  console.log(`Warning: --peers lists this node at ${name}, but it listens on ${listening}. ${advice}`);
+}
 
 export class Peers {
   readonly options: Options;
@@ -27,30 +52,37 @@ export class Peers {
   }
 
   async start(): Promise<void> {
-    for (const [node, address] of this.options.addresses) {
-      if (node === this.options.id) {
-        const server = createServer((socket) => this.accept(socket));
-        server.maxConnections = MAX_CONNECTIONS;
-        await once(server.listen(address.port, this.options.peerListen), "listening");
-      } else {
-        void this.stayConnected(node, address);
-      }
-    }
+    const { id, addresses, peerListen } = this.options;
+    const own = addresses.get(id);
+    if (!own) return; // there is only one node
+    const server = createServer((socket) => this.accept(socket));
+    server.maxConnections = MAX_CONNECTIONS;
+    await once(server.listen(own.port, peerListen), "listening");
+    await warnUnlessListening(own.name, (server.address() as AddressInfo).address);
+    for (const [peer, address] of addresses) if (peer !== id) void this.stayConnected(peer, address);
   }
 
   async stayConnected(peer: number, { name, port }: Address): Promise<never> {
+    let inOutage = false;
     for (;;) {
+      const delay = sleep(RECONNECT_DELAY_MS); // starts now, so a connection that has lasted is replaced at once
       const socket = new Socket().setNoDelay();
       try {
         // Look up the name each time, because a restarted container may have a new address.
         const { address } = await lookup(name, 4);
         await once(socket.connect(port, address), "connect", { signal: AbortSignal.timeout(CONNECT_TIMEOUT_MS) });
+        if (inOutage) console.log(`Connected to node ${peer} at ${name}:${port}`);
+        inOutage = false;
         this.outgoing.set(peer, socket);
-        await once(socket.resume(), "close");
-      } catch {
-        socket.destroy(); // the peer is down or unreachable
+        closeWhenSilent(socket);
+        await once(socket, "close").catch(() => {}); // the next attempt shows whether this is an outage
+      } catch (error) {
+        const cause = causeOf(error as NodeJS.ErrnoException);
+        if (!inOutage) console.log(`Cannot reach node ${peer} at ${name}:${port}: ${cause}. Retrying.`);
+        inOutage = true;
+        socket.destroy();
       }
-      await sleep(RECONNECT_DELAY_MS);
+      await delay;
     }
   }
 
@@ -66,12 +98,14 @@ export class Peers {
   // ANCHOR_END: send
 
   async accept(socket: Socket): Promise<void> {
+    const keepalive = setInterval(() => socket.write("\n"), KEEPALIVE_MS);
     try {
       await this.receive(socket);
     } catch (error) {
       if (error === socket.errored) return; // the peer has stopped, perhaps in the middle of a message
       console.log("Closed a connection that sent no valid message. Do all nodes have the same --peers?");
     } finally {
+      clearInterval(keepalive);
       socket.destroy();
     }
   }

@@ -16,6 +16,7 @@ from cluster import BUILD, GIVE_UP_AFTER_S, ask_any, new_cluster, run, start_all
 
 FAULT_SECONDS = float(os.environ.get("SMALL_HOST_SECONDS", 0))  # each kind of fault happens at least once
 MIB = 2**20
+IP_MINTTL = 21
 BAD_REQUESTS = [
     (400, "PUT", "/kv/" + "k" * 513, b"x"),
     (400, "PUT", "/kv/%ff", b"x"),
@@ -147,13 +148,42 @@ class RaftHostTests:
                              (100, put + b"Content-Length: 5\r\nExpect: 100-continue")]:
             self.assertEqual(send_raw(node.port, head + b"\r\n\r\n"), b"HTTP/1.1 %d" % status)
         for garbage in (put + b"\r\n", b"null" + b" " * 50 + b"\n", b"x" * 17 * MIB):
-            self.assertEqual(send_raw(node.peer_port, garbage), b"")
+            self.assertEqual(send_raw(node.peer_port, garbage).strip(b"\n"), b"")  # apart from keepalive bytes
         self.assertEqual(node.ask("GET", "/health").status, 200)
 
     def test_it_listens_only_on_the_loopback_address(self):
         node = self.lone_node().start()
         for port in (node.port, node.peer_port):
             self.assertIn(f"0100007F:{port:04X} 00000000:0000 0A", Path("/proc/net/tcp").read_text())
+
+    def test_each_outage_of_a_peer_is_reported_once(self):
+        node, peer = new_cluster(self, self.command, 2)
+        report = f"cannot reach node 2 at 127.0.0.1:{peer.peer_port}: connection refused"
+        node.start().wait_for_output("term 3")
+        peer.start()
+        node.wait_for_output("Connected to node 2")
+        self.assertEqual(node.output().lower().count(report), 1)
+        peer.kill()
+        wait_for(lambda: node.output().count("Cannot reach node 2") >= 2, "a report of the second outage")
+
+    def test_a_node_warns_if_it_does_not_listen_on_its_own_address(self):
+        for name, listen, warns in [("127.0.0.2", "127.0.0.1", True), ("127.0.0.2", "127.0.0.2", False),
+                                    ("localhost", "127.0.0.1", False)]:
+            node = self.lone_node()
+            node.command = [str(word).replace("=1=127.0.0.1", f"=1={name}") for word in node.command]
+            node.command.append(f"--peer-listen={listen}")
+            self.assertEqual("--peer-listen" in node.start().output(), warns, node.output())
+
+    def test_a_silent_connection_is_replaced(self):
+        node, peer = new_cluster(self, self.command, 2)
+        listener = self.enterContext(socket.create_server(("127.0.0.1", peer.peer_port)))
+        listener.settimeout(GIVE_UP_AFTER_S)
+        node.start()
+        silent = self.enterContext(listener.accept()[0])
+        silent.setsockopt(socket.IPPROTO_IP, IP_MINTTL, 255)  # the kernel now drops this connection's packets
+        replacement = self.enterContext(listener.accept()[0])
+        replacement.settimeout(GIVE_UP_AFTER_S)
+        self.assertTrue(replacement.recv(1))
 
     def test_bad_flags_are_named(self):
         command = self.lone_node().command

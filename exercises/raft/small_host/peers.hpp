@@ -30,7 +30,10 @@ constexpr auto describe(wire::Type<Envelope>) {
 /// The outgoing connection to one peer. It reconnects for as long as the node runs.
 class Link {
  public:
-  Link(asio::io_context& loop, const Address& address) : stream_(loop) {
+  Link(asio::io_context& loop, core::NodeId peer, const Address& address, bool is_self)
+      : name_("node " + std::to_string(peer.value) + " at " + address.text()),
+        is_self_(is_self),
+        stream_(loop) {
     spawn(loop.get_executor(), stay_connected(address));
   }
 
@@ -54,15 +57,25 @@ class Link {
         stream_.expires_after(1s);
         co_await stream_.async_connect(endpoints, or_throw);
         stream_.socket().set_option(tcp::no_delay(true));  // send small messages at once
+        close_when_silent(stream_);
+        if (std::exchange(in_outage_, false)) print_line("Connected to " + name_);
         connected_ = true;
         co_await write_messages();
-      } catch (const NetworkError&) {
+      } catch (const NetworkError& error) {
+        if (!connected_) report_outage(error.code());
         unsent_.clear();
       }
       connected_ = false;
       stream_.close();
       co_await sleep_for(100ms);
     }
+  }
+
+  void report_outage(boost::system::error_code cause) {
+    if (in_outage_ || is_self_) return;
+    in_outage_ = true;
+    if (cause == boost::beast::error::timeout) cause = asio::error::timed_out;  // a clearer text
+    print_line("Cannot reach " + name_ + ": " + cause.message() + ". Retrying.");
   }
 
   Task write_messages() {
@@ -82,11 +95,27 @@ class Link {
     }
   }
 
+  std::string name_;
+  bool is_self_;
   Stream stream_;
   std::string unsent_;
   bool connected_ = false;
+  bool in_outage_ = false;
   bool idle_ = false;
 };
+
+inline void warn_unless_listening(asio::io_context& loop, const Options& options) {
+  const auto listening = asio::ip::make_address(options.for_peers.host);
+  if (listening.is_unspecified()) return;  // 0.0.0.0 means every address
+  const std::string& name = options.members.at(options.id).host;
+  boost::system::error_code unknown_name;
+  for (const auto& found : tcp::resolver(loop).resolve(name, "0", unknown_name)) {
+    if (found.endpoint().address() == listening) return;
+  }
+  print_line("Warning: --peers lists this node at " + name + ", but it listens on " +
+             options.for_peers.host +
+             ". Set --peer-listen to an IP address that the other nodes can reach.");
+}
 
 class Peers {
  public:
@@ -95,8 +124,11 @@ class Peers {
       : id_(options.id),
         on_message_(std::move(on_message)),
         listener_(loop, options.for_peers, max_peer_connections,
-                  [this](Stream& stream) { return receive(stream); }) {
-    for (const auto& [id, address] : options.members) links_.try_emplace(id, loop, address);
+                  [this](Stream& stream) { close_when_silent(stream); return receive(stream); }) {
+    warn_unless_listening(loop, options);
+    for (const auto& [id, address] : options.members) {
+      links_.try_emplace(id, loop, id, address, id == id_);
+    }
   }
 
   void send(const Envelope& envelope) { links_.at(envelope.to).send(envelope); }

@@ -41,6 +41,20 @@ inline Task sleep_for(std::chrono::milliseconds duration) {
   co_await timer.async_wait(or_throw);
 }
 
+/// TCP doubles its delay between retransmissions, so after a partition, a new connection works
+/// much sooner.
+inline void close_when_silent([[maybe_unused]] Stream& stream) {
+#ifdef __linux__
+  const auto set = [&](int level, int option, int value) {
+    ::setsockopt(stream.socket().native_handle(), level, option, &value, sizeof value);
+  };
+  set(IPPROTO_TCP, TCP_USER_TIMEOUT, 3000);  // milliseconds
+  set(SOL_SOCKET, SO_KEEPALIVE, 1);          // probe an idle connection every second
+  set(IPPROTO_TCP, TCP_KEEPIDLE, 1);
+  set(IPPROTO_TCP, TCP_KEEPINTVL, 1);
+#endif
+}
+
 /// Runs `serve` for each incoming connection. Connections beyond `limit` are closed at once.
 class Listener {
  public:

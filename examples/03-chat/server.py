@@ -29,7 +29,7 @@ from hashlib import sha1
 from http import HTTPStatus
 from pathlib import Path
 from secrets import randbelow
-from typing import Any
+from typing import Any, BinaryIO
 from urllib.parse import unquote
 
 Json = dict[str, Any]
@@ -388,12 +388,25 @@ def answer_to(target: str) -> bytes:
     return problem(404, "No such path. The WebSocket is at /chat.")
 
 
+def open_locked(path: Path) -> BinaryIO:
+    """Two servers on one file would give the same number to different messages."""
+    file = path.open("a+b")
+    if sys.platform != "win32":
+        import fcntl
+        try:
+            fcntl.flock(file, fcntl.LOCK_EX | fcntl.LOCK_NB)
+        except BlockingIOError:
+            raise SystemExit(f"server: {path} is in use by another process. "
+                             "Nothing was changed. Use another --file") from None
+    return file
+
+
 class Server:
     def __init__(self, path: Path | None, restored: bool = False) -> None:
         self.chat = Chat(CONFIG)
         self.sockets: dict[str, WebSocket] = {}  # by session
         self.sessions = itertools.count(1)
-        self.file = path.open("a+b") if path else None
+        self.file = open_locked(path) if path else None
         records = self.read_file()
         if restored or not records:
             records += self.open_log()
@@ -418,6 +431,7 @@ class Server:
             raise SystemExit(f"server: {self.file.name} is damaged or not a chat file. "
                              "Nothing was changed. Use another --file") from error
         self.file.truncate(end)
+        print(f"Recovered {self.file.name}" if records else f"Started empty: {self.file.name} has no records")
         return records
 
     # ANCHOR: save

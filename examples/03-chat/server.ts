@@ -7,6 +7,7 @@
 // The simulator writes it a line for each thing that happens, and judges what it answers. The class
 // Server hands it what happens on real WebSockets. Node 22.18 or newer runs it as it stands.
 import { isUtf8 } from "node:buffer";
+import { spawnSync } from "node:child_process";
 import { createHash, randomInt } from "node:crypto";
 import * as fs from "node:fs";
 import { createServer, STATUS_CODES } from "node:http";
@@ -373,6 +374,24 @@ function handshake({ headers, httpVersion }: IncomingMessage, isUpgrade: boolean
   return problem(400, "The handshake requires HTTP/1.1, a Host and a 16-byte Sec-WebSocket-Key.");
 }
 
+// Two servers on one file would give the same number to different messages. Node has no flock(), so on Linux the
+// program flock locks our open file, and the lock lasts until this process exits. On macOS, open() takes the lock.
+function openLocked(path: string): number {
+  const { O_RDWR, O_CREAT, O_APPEND, O_NONBLOCK } = fs.constants;
+  const O_EXLOCK = 0x20;
+  const inUse = new Error(`${path} is in use by another process. Nothing was changed. Use another --file`);
+  try {
+    if (process.platform === "darwin") return fs.openSync(path, O_RDWR | O_CREAT | O_APPEND | O_NONBLOCK | O_EXLOCK);
+  } catch (error) {
+    throw (error as NodeJS.ErrnoException).code === "EAGAIN" ? inUse : error;
+  }
+  const file = fs.openSync(path, "a+");
+  const { status } = spawnSync("flock", ["-n", "0"], { stdio: [file] });
+  if (status === 1) throw inUse;
+  if (status !== 0) console.error(`server: flock is missing or failed, so start no second server on ${path}`);
+  return file;
+}
+
 class Server {
   private chat = new Chat(CONFIG);
   private sockets = new Map<string, WebSocket>(); // by session
@@ -380,7 +399,7 @@ class Server {
   private file: number | undefined;
 
   constructor(path: string | undefined, restored: boolean) {
-    this.file = path === undefined ? undefined : fs.openSync(path, "a+");
+    this.file = path === undefined ? undefined : openLocked(path);
     const records = path === undefined ? [] : this.readFile(path);
     if (restored || records.length === 0) records.push(this.openLog());
     this.tell({ type: "start", recovered: { log: [{ records }], last_control: "0" } });
@@ -402,6 +421,7 @@ class Server {
       const records: Json[] = lines.map((line) => JSON.parse(line));
       if (data.length > 0 && records[0].type !== "opened") throw new Error();
       fs.ftruncateSync(this.file!, end);
+      console.log(records.length > 0 ? `Recovered ${path}` : `Started empty: ${path} has no records`);
       return records;
     } catch {
       throw new Error(`${path} is damaged or not a chat file. Nothing was changed. Use another --file`);

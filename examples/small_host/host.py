@@ -66,7 +66,9 @@ class Host:
         server = await HttpServer(options, [*self.routes(), ("GET", "/health", self.health)]).start()
         await self.peers.start()
         print(f"Listening on http://{options.listen}:{options.port}, "
-              f"with data in {options.data_dir} (incarnation {incarnation})\n{NOTICE}")
+              f"with data in {options.data_dir} (incarnation {incarnation})")
+        print(f"Recovered the log up to write {last_write}" if writes else "Started empty: the log has no writes")
+        print(NOTICE)
         await server.serve_forever()
 
     async def health(self, request: Request) -> Response:

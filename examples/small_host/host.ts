@@ -51,6 +51,8 @@ export abstract class Host {
       await startHttpServer(this.options, [...this.routes(), health]);
       await this.peers.start();
       console.log(`Listening on http://${listen}:${port}, with data in ${dataDir} (incarnation ${incarnation})`);
+      if (writes.length > 0) console.log(`Recovered the log up to write ${lastWrite}`);
+      else console.log("Started empty: the log has no writes");
       console.log(NOTICE);
     } catch (error) {
       stop(`Cannot start: ${(error as Error).message}. Check the ports, the addresses and --data-dir.`);

@@ -4,6 +4,7 @@ import { randomUUID } from "node:crypto";
 import { once } from "node:events";
 import { readdirSync, rmSync } from "node:fs";
 import { connect, createServer } from "node:net";
+import { resolve } from "node:path";
 
 async function hasListener(path: string): Promise<boolean> {
   const socket = connect({ path });
@@ -26,6 +27,8 @@ export async function tryLock(folder: string): Promise<boolean> {
     // Listen first and look second, so that two processes that start together cannot both miss each other.
     const ours = `lock-${randomUUID()}`;
     await once(createServer((socket) => socket.destroy()).listen({ path: ours }), "listening");
+    const path = resolve(ours);
+    process.on("exit", () => rmSync(path, { force: true }));
     for (const entry of readdirSync(".", { withFileTypes: true })) {
       if (!entry.isSocket() || !entry.name.startsWith("lock-") || entry.name === ours) continue;
       if (await hasListener(entry.name)) return false;

@@ -10,6 +10,11 @@ from typing import Any, NoReturn
 
 Json = dict[str, Any]
 
+IF_DAMAGED = ("Do not delete or shorten the log, because this node would forget what it has acknowledged. Leave it "
+              "down, copy your data out of any other nodes, and then start all nodes with new data folders.")
+FOREIGN = ("is damaged at its start, or another program wrote it, such as the C++ host or an editor that changes "
+           "line endings or the encoding")
+
 
 def stop(message: str) -> NoReturn:
     """Exits at once, so that nothing more is sent or written."""
@@ -47,13 +52,27 @@ class Log:
 
     def start(self, owner: str) -> tuple[list[Json], int]:
         """Records this start. Returns the core's earlier writes, and the incarnation: the number of starts."""
-        records = self.recover(owner)
+        self.check_owner(owner)
+        records = self.recover()
         self.append([{"start": owner}])
         writes = [record for record in records if "start" not in record]
         return writes, len(records) - len(writes) + 1
 
+    def check_owner(self, owner: str) -> None:
+        """Runs before recover(), which would erase any file without a newline as one torn record."""
+        self.file.seek(0)
+        line = self.file.readline()
+        if line_for(json.dumps({"start": owner}).encode()).startswith(line.rstrip(b"\0")):
+            return  # this node's first record, or what a crash left of it
+        if line == line_for(line[9:-1]):
+            self.refuse(f"belongs to {json.loads(line[9:]).get('start')}, not to {owner}", "Choose another --data-dir.")
+        self.refuse(FOREIGN, f"Check --data-dir. If it is right: {IF_DAMAGED}")
+
+    def refuse(self, cause: str, advice: str) -> NoReturn:
+        stop(f"{self.path} {cause}. Nothing was changed.\n{advice}")
+
     # ANCHOR: recover
-    def recover(self, owner: str) -> list[Json]:
+    def recover(self) -> list[Json]:
         records: list[Json] = []
         self.file.seek(0)
         for line in self.file:
@@ -65,12 +84,8 @@ class Log:
             text = line[9:-1]
             if line != line_for(text):
                 # This record may have been acknowledged, so continuing without it could lose data.
-                stop(f"{self.path} is damaged at line {len(records) + 1}. Nothing was changed. "
-                     "To start over without any data, delete the data folders of all nodes.")
+                self.refuse(f"is damaged at line {len(records) + 1}", IF_DAMAGED)
             records.append(json.loads(text))
-            if records[0].get("start") != owner:
-                stop(f"{self.path} belongs to {records[0].get('start')}, not to {owner}. "
-                     "Nothing was changed; choose another --data-dir.")
         return records
     # ANCHOR_END: recover
 

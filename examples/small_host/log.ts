@@ -7,7 +7,12 @@ import { tryLock } from "./lock.ts";
 // biome-ignore lint/suspicious/noExplicitAny: each core has its own records and messages, and the host passes them on
 export type Json = Record<string, any>;
 
-const START_OVER = "To start over without any data, delete the data folders of all nodes.";
+const IF_DAMAGED =
+  "Do not delete or shorten the log, because this node would forget what it has acknowledged. Leave it " +
+  "down, copy your data out of any other nodes, and then start all nodes with new data folders.";
+const FOREIGN =
+  "is damaged at its start, or another program wrote it, such as the C++ host or an editor that changes " +
+  "line endings or the encoding";
 
 /** Exits at once, so that nothing more is sent or written. */
 export function stop(message: string): never {
@@ -51,16 +56,27 @@ export class Log {
 
   /** Records this start. Returns the core's earlier writes, and the incarnation: the number of starts. */
   start(owner: string): { writes: Json[]; incarnation: number } {
-    const records = this.recover(owner);
+    const bytes = fs.readFileSync(this.path);
+    this.checkOwner(bytes, owner);
+    const records = this.recover(bytes);
     this.append([{ start: owner }]);
     const writes = records.filter((record) => !("start" in record));
     return { writes, incarnation: records.length - writes.length + 1 };
   }
 
+  /** Runs before recover(), which would erase any file without a newline as one torn record. */
+  checkOwner(bytes: Buffer, owner: string): void {
+    const line = bytes.toString("utf8", 0, bytes.indexOf("\n") + 1 || bytes.length);
+    // Accept this node's first record, or what a crash left of it.
+    if (lineFor(JSON.stringify({ start: owner })).startsWith(line.replaceAll("\0", ""))) return;
+    const text = line.slice(9, -1);
+    if (line === lineFor(text)) this.refuse(`belongs to ${JSON.parse(text).start}, not to ${owner}`);
+    this.refuse(FOREIGN, `Check --data-dir. If it is right: ${IF_DAMAGED}`);
+  }
+
   // ANCHOR: recover
-  recover(owner: string): Json[] {
+  recover(bytes: Buffer): Json[] {
     const records: Json[] = [];
-    const bytes = fs.readFileSync(this.path);
     for (let start = 0; start < bytes.length; ) {
       const end = bytes.indexOf("\n", start);
       if (end === -1) {
@@ -72,9 +88,8 @@ export class Log {
       const line = bytes.toString("utf8", start, end + 1);
       const text = line.slice(9, -1);
       // A damaged record may have been acknowledged, so continuing without it could lose data.
-      if (line !== lineFor(text)) this.refuse(`is damaged at line ${records.length + 1}`, START_OVER);
+      if (line !== lineFor(text)) this.refuse(`is damaged at line ${records.length + 1}`, IF_DAMAGED);
       records.push(JSON.parse(text));
-      if (records[0].start !== owner) this.refuse(`belongs to ${records[0].start}, not to ${owner}`);
       start = end + 1;
     }
     return records;
@@ -82,7 +97,7 @@ export class Log {
   // ANCHOR_END: recover
 
   refuse(cause: string, advice = "Choose another --data-dir."): never {
-    stop(`${this.path} ${cause}. Nothing was changed. ${advice}`);
+    stop(`${this.path} ${cause}. Nothing was changed.\n${advice}`);
   }
 
   // ANCHOR: append

@@ -37,7 +37,16 @@ struct Contents {
   std::vector<std::uint64_t> segments;  // ascending
   std::vector<std::string> drafts;
   std::string any;  // one of the files that only a store makes; empty when there is none
+  bool has_small_host_log = false;
 };
+
+/// A small host's log begins with a frame, or with a checksum and a start record in JSON. Another
+/// file of that name, such as this server's redirected output, is no reason to reject the folder.
+bool is_small_host_log(FileSystem& files, const std::string& name) {
+  if (name != "log") return false;
+  const std::string start = files.read(name, 0, 20).value_or("");
+  return start.starts_with("LABW") || start.contains(" {\"start\":");
+}
 
 Result<Contents> look_around(FileSystem& files) {
   auto names = files.list();
@@ -48,6 +57,7 @@ Result<Contents> look_around(FileSystem& files) {
     if (number) contents.segments.push_back(*number);
     if (is_draft(name)) contents.drafts.push_back(name);
     if (number || name == snapshot_name) contents.any = name;
+    if (is_small_host_log(files, name)) contents.has_small_host_log = true;
   }
   std::ranges::stable_sort(contents.segments);
   return contents;
@@ -74,6 +84,14 @@ Result<Identity> next_identity(FileSystem& files, const Options& options,
   if (!contents.any.empty()) {
     return std::unexpected(
         damage(identity_name, 0, {}, "the file is missing, though " + contents.any + " is there"));
+  }
+  if (contents.has_small_host_log) {
+    return std::unexpected(Error{.kind = ErrorKind::other_version,
+                                 .what = "this server cannot read the log of a small host. "
+                                         "Nothing was changed. Choose another folder",
+                                 .file = {},
+                                 .offset = 0,
+                                 .seq = {}});
   }
   return Identity{options.system, options.folder_id, 1};
 }

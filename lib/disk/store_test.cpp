@@ -253,6 +253,22 @@ TEST_P(StoreOnBoth, RefusesAFolderOfAnotherSystemAndLeavesItAsItIs) {
   expect_log(1, 3);
 }
 
+TEST_P(StoreOnBoth, RejectsTheLogOfASmallHostButNoOtherFileOfThatName) {
+  const auto open_with_log = [&](std::string_view content) {
+    files.reset();
+    files = folder->enter();
+    EXPECT_TRUE(files->create("log") && files->write("log", 0, content));
+    return Store::open(*files, small);
+  };
+  for (const char* content : {"LABW\1", R"(0a1b2c3d {"start": "queue-python-1-of-1"})"}) {
+    const auto rejected = open_with_log(content);
+    ASSERT_FALSE(rejected);
+    EXPECT_TRUE(rejected.error().what.contains("small host"));
+    EXPECT_FALSE(files->size(identity_name));
+  }
+  EXPECT_TRUE(open_with_log("the output of an earlier run"));
+}
+
 TEST_P(StoreOnBoth, TakesSegmentsOfAnySizeAsItFindsThem) {
   start();
   fill(1, 10, 700);

@@ -121,6 +121,20 @@ class ChatInOneFile(RealTest):
                 self.assertEqual(pat.heard(), [])
                 server.end()
 
+    def test_a_file_that_is_in_use_is_refused_in_either_language(self):
+        file = self.folder / "messages.jsonl"
+        for name, greeting in zip(SERVERS, ("Started empty", "Recovered")):
+            server = self.serve(name, "--file", file)
+            server.wait_for(greeting)
+            before = file.read_bytes()
+            for other, interpreter in SERVERS.items():
+                flags = ("--port", free_port(), "--file", file, "--restored")
+                second = Running(self, *interpreter(), CHAT / other, *flags)
+                second.wait_for("is in use")
+                self.assertEqual(second.process.wait(), 1)
+            self.assertEqual(file.read_bytes(), before)
+            server.end()
+
     def test_what_no_client_says_ends_that_connection_alone(self):
         frames = {
             b"\x81\x05hello": 1002,  # without a mask

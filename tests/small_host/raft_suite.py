@@ -208,6 +208,7 @@ class RaftHostTests:
         ask_any(nodes, "PUT", "/kv/c", b"later")
         kill_all(nodes[0], nodes[1:])
         self.assertIn("(incarnation 3)", nodes[0].output())
+        nodes[0].wait_for_output("Recovered the log")
         self.assertEqual([ask_any(nodes, "GET", f"/kv/{key}")[1].body for key in "ac"], [b"kept", b"later"])
 
     def test_a_folder_that_is_in_use_foreign_or_damaged_is_refused(self):
@@ -225,6 +226,19 @@ class RaftHostTests:
             node.log.write_bytes(damaged)
             self.assert_refuses(node.command, "damaged")
             self.assertEqual(node.log.read_bytes(), damaged)
+
+    def test_only_the_nodes_own_first_record_is_dropped_as_torn(self):
+        node = self.lone_node().start()
+        node.kill()
+        own = node.log.read_bytes()
+        for foreign in (b"LABW\1\0\2\0", b"notes", b'{"type": "opened"}\n', b"\xef\xbb\xbf" + own):
+            node.log.write_bytes(foreign)
+            self.assert_refuses(node.command, "another program")
+            self.assertEqual(node.log.read_bytes(), foreign)
+        for torn in (own[:25], own[:25] + bytes(3)):
+            node.log.write_bytes(torn)
+            node.start().wait_for_output("Started empty")
+            node.kill()
 
     def test_a_full_servers_folder_is_refused(self):
         node = self.lone_node()

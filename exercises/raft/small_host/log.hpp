@@ -43,11 +43,12 @@ class Log {
         ++start.incarnation;
       } else {
         const auto write = wire::decode<Write>(record.payload);
-        if (!write) refuse("is damaged: " + write.error().what);
+        if (!write) refuse("is damaged: " + write.error().what, if_damaged);
         start.recovered.log.push_back(*write);
         start.recovered.last_control = write->seq;
       }
     }
+    if (intact_bytes_ == 0) check_torn_start(owner);
     drop_torn_record();
     append(start_record, owner);
     ++start.incarnation;
@@ -60,6 +61,10 @@ class Log {
  private:
   static constexpr std::uint16_t start_record = 1;  // one for each start of the node
   static constexpr std::uint16_t write_record = 2;
+  static constexpr const char* if_damaged =
+      "Do not delete or shorten the log, because this node would forget what it has acknowledged. "
+      "Leave it down, copy your data out of any other nodes, and then start all nodes with new "
+      "data folders.";
 
   // ANCHOR: append
   void append(std::uint16_t kind, std::string_view payload) {
@@ -82,7 +87,7 @@ class Log {
     while (true) {
       const auto next = reader.next();
       intact_bytes_ = reader.consumed();
-      if (!next) refuse("is damaged after byte " + std::to_string(intact_bytes_));
+      if (!next) refuse_damage();
       const std::optional<wire::Frame>& record = next.value();
       if (!record) return records;  // the file ends here, or inside this record
       records.push_back(*record);
@@ -95,6 +100,14 @@ class Log {
     print_line("Dropped a torn record at the end of " + path_);
   }
   // ANCHOR_END: recover
+
+  /// A file without a complete record is ours only if it begins like this node's first record.
+  void check_torn_start(const std::string& owner) const {
+    std::string first;
+    wire::append_frame(first, start_record, owner);
+    const std::string bytes = read_file();
+    if (!first.starts_with(bytes.substr(0, bytes.find_last_not_of('\0') + 1))) refuse_damage();
+  }
 
   std::string read_file() const {
     std::string bytes(std::filesystem::file_size(path_), '\0');
@@ -123,8 +136,17 @@ class Log {
     stop("Cannot " + std::string(action) + " " + path_ + ": " + cause + ". The node has stopped.");
   }
 
-  [[noreturn]] void refuse(const std::string& reason) const {
-    stop(path_ + " " + reason + ".\nNothing was changed. Check --data-dir, or see README.md.");
+  [[noreturn]] void refuse_damage() const {
+    if (intact_bytes_ > 0) {
+      refuse("is damaged after byte " + std::to_string(intact_bytes_), if_damaged);
+    }
+    refuse("is damaged at its start, or another program wrote it, such as the Python host",
+           std::string("Check --data-dir. If it is right: ") + if_damaged);
+  }
+
+  [[noreturn]] void refuse(const std::string& cause,
+                           const std::string& advice = "Choose another --data-dir.") const {
+    stop(path_ + " " + cause + ". Nothing was changed.\n" + advice);
   }
 
   std::string path_;

@@ -8,6 +8,9 @@ from http import HTTPStatus
 from urllib.parse import parse_qsl, unquote
 
 MAX_KEY_BYTES = 512
+# These headers change the meaning of a write, so ignoring one would do something that the client did not ask for.
+WRITE_MODIFIERS = ("If", "If-Match", "If-None-Match", "If-Unmodified-Since", "Range", "Content-Range",
+                   "Idempotency-Key")
 
 
 @dataclass
@@ -55,6 +58,11 @@ class Request:
                 raise BadRequest(f"The query parameter '{name}' is unknown or repeated.")
             given[name] = value
         return defaults | given
+
+    def check_write_headers(self, *accepted: str) -> None:
+        if self.headers.get("content-encoding", "identity").lower() != "identity":
+            raise BadRequest("Compressed bodies are not supported: remove the Content-Encoding.", 415)
+        self.reject_headers(*(name for name in WRITE_MODIFIERS if name not in accepted))
 
     def reject_headers(self, *names: str) -> None:
         for name in names:

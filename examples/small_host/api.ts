@@ -2,6 +2,9 @@
 import { type IncomingHttpHeaders, STATUS_CODES } from "node:http";
 
 const MAX_KEY_BYTES = 512;
+// These headers change the meaning of a write, so ignoring one would do something that the client did not ask for.
+const WRITE_MODIFIERS = ["If", "If-Match", "If-None-Match", "If-Unmodified-Since", "Range", "Content-Range",
+  "Idempotency-Key"];
 
 export type Response = { status: number; body?: Buffer | string; headers: Record<string, string> };
 
@@ -48,6 +51,13 @@ export function parameters(request: Request, defaults: Record<string, string>): 
     given[name] = value;
   }
   return { ...defaults, ...given };
+}
+
+export function checkWriteHeaders(request: Request, ...accepted: string[]): void {
+  if ((request.headers["content-encoding"] ?? "identity").toLowerCase() !== "identity") {
+    throw new BadRequest("Compressed bodies are not supported: remove the Content-Encoding.", 415);
+  }
+  rejectHeaders(request, ...WRITE_MODIFIERS.filter((name) => !accepted.includes(name)));
 }
 
 export function rejectHeaders(request: Request, ...names: string[]): void {

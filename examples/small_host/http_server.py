@@ -93,16 +93,36 @@ async def read_head(reader: asyncio.StreamReader) -> Request:
 
 
 async def read_body(request: Request, reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> bytes:
-    if "transfer-encoding" in request.headers:
-        raise BadRequest("Send the body with a Content-Length, not in chunks.", 411)
+    if request.headers.get("transfer-encoding", "chunked").lower() != "chunked":
+        raise BadRequest("Only the chunked transfer encoding is supported.", 501)
     length = request.headers.get("content-length", "0")
     if not re.fullmatch(r"[0-9]{1,18}", length):
         raise BadRequest("Content-Length must be a number.")
-    if int(length) > MAX_BODY_BYTES:
-        raise BadRequest(f"The body exceeds {MAX_BODY_BYTES} bytes.", 413)
+    check_body_size(int(length))
     if request.headers.get("expect", "").lower() == "100-continue":  # curl asks before it uploads a file
         writer.write(b"HTTP/1.1 100 Continue\r\n\r\n")
+    if "transfer-encoding" in request.headers:
+        return await read_chunks(reader)
     return await reader.readexactly(int(length))
+
+
+async def read_chunks(reader: asyncio.StreamReader) -> bytes:
+    """Each chunk follows a line with its size in hexadecimal. The size 0 ends the body."""
+    body = bytearray()
+    try:
+        while size := int((await reader.readuntil(b"\r\n")).partition(b";")[0], 16):
+            check_body_size(len(body) + size)
+            body += await reader.readexactly(size)
+            if await reader.readexactly(2) != b"\r\n":
+                raise ValueError("the chunk is longer than its size")
+    except (ValueError, asyncio.LimitOverrunError):
+        raise BadRequest("The body has a malformed chunk.") from None
+    return bytes(body)
+
+
+def check_body_size(size: int) -> None:
+    if size > MAX_BODY_BYTES:
+        raise BadRequest(f"The body exceeds {MAX_BODY_BYTES} bytes.", 413)
 
 
 async def disconnected(reader: asyncio.StreamReader) -> None:

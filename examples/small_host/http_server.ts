@@ -1,7 +1,6 @@
 // Node's HTTP server, with limits on what a client may send.
 import { once } from "node:events";
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
-import { buffer } from "node:stream/consumers";
 import { BadRequest, dispatch, problem, type Request, type Response, type Route } from "./api.ts";
 import type { Options } from "./options.ts";
 
@@ -46,12 +45,27 @@ function rejectWebPages(options: Options, { headers }: IncomingMessage): void {
 
 async function readRequest(incoming: IncomingMessage, closed: AbortSignal): Promise<Request> {
   const { method = "", url = "", headers } = incoming;
-  if ("transfer-encoding" in headers) throw new BadRequest("Send the body with a Content-Length, not in chunks.", 411);
-  if (Number(headers["content-length"]) > MAX_BODY_BYTES) {
-    throw new BadRequest(`The body exceeds ${MAX_BODY_BYTES} bytes.`, 413);
+  if ((headers["transfer-encoding"] ?? "chunked").toLowerCase() !== "chunked") {
+    throw new BadRequest("Only the chunked transfer encoding is supported.", 501);
   }
   const [path] = url.split("?");
-  return { method, path, query: url.slice(path.length), headers, body: await buffer(incoming), closed };
+  return { method, path, query: url.slice(path.length), headers, body: await readBody(incoming), closed };
+}
+
+async function readBody(incoming: IncomingMessage): Promise<Buffer> {
+  checkBodySize(Number(incoming.headers["content-length"] ?? 0));
+  const chunks: Buffer[] = [];
+  let size = 0;
+  for await (const chunk of incoming) {
+    size += chunk.length;
+    if (size <= MAX_BODY_BYTES) chunks.push(chunk); // read to the end anyway, so that the client gets the error
+  }
+  checkBodySize(size);
+  return Buffer.concat(chunks);
+}
+
+function checkBodySize(size: number): void {
+  if (size > MAX_BODY_BYTES) throw new BadRequest(`The body exceeds ${MAX_BODY_BYTES} bytes.`, 413);
 }
 
 function send(outgoing: ServerResponse, { status, body, headers }: Response): void {

@@ -40,7 +40,7 @@ class QueueHost(Host):
         ]
 
     async def enqueue(self, request: Request, queue: str) -> Response:
-        body = json_in(request)
+        body = json_in(request, "Idempotency-Key")
         tasks = fields(body, "tasks")["tasks"] if isinstance(body, dict) and "tasks" in body else [body]
         if not isinstance(tasks, list) or not 1 <= len(tasks) <= MAX_BATCH:
             raise BadRequest(f'"tasks" must be an array of 1 to {MAX_BATCH} tasks.')
@@ -70,7 +70,8 @@ class QueueHost(Host):
         return response_to(await self.ask({"type": verb, "queue": checked_name("queue", queue), "held": held, **body}))
 
 
-def json_in(request: Request) -> object:
+def json_in(request: Request, *accepted_headers: str) -> object:
+    request.check_write_headers(*accepted_headers)
     request.parameters({})
     try:
         value = json.loads(request.body.decode("utf-8-sig"))

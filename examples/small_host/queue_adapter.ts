@@ -1,6 +1,7 @@
 // The queue on the small host: its configuration, and the routes that producers and workers need.
 import { setTimeout as sleep } from "node:timers/promises";
-import { BadRequest, jsonResponse, parameters, problem, type Request, type Response, type Route } from "./api.ts";
+import type { Request, Response, Route } from "./api.ts";
+import { BadRequest, checkWriteHeaders, jsonResponse, parameters, problem } from "./api.ts";
 import { Host, type MakeCore } from "./host.ts";
 import type { Json } from "./log.ts";
 import { readOptions } from "./options.ts";
@@ -34,7 +35,7 @@ class QueueHost extends Host {
   }
 
   async enqueue(request: Request, queue: string): Promise<Response> {
-    const body = jsonIn(request);
+    const body = jsonIn(request, "Idempotency-Key");
     const tasks = isObject(body) && "tasks" in body ? fields(body, "tasks").tasks : [body];
     if (!Array.isArray(tasks) || tasks.length < 1 || tasks.length > MAX_BATCH) {
       throw new BadRequest(`"tasks" must be an array of 1 to ${MAX_BATCH} tasks.`);
@@ -79,7 +80,8 @@ function parseExactly(bytes: Buffer): unknown {
   );
 }
 
-function jsonIn(request: Request): unknown {
+function jsonIn(request: Request, ...acceptedHeaders: string[]): unknown {
+  checkWriteHeaders(request, ...acceptedHeaders);
   parameters(request, {});
   try {
     return parseExactly(request.body);

@@ -17,6 +17,7 @@ CONFIG = {
     "max_waiting": 10_000,
     "machine": {"max_value_bytes": 2**20, "max_stored_bytes": str(64 * 2**20)},
 }
+CONDITIONS = {"put": ["If-Match", "If-None-Match"], "delete": ["If-Match"]}
 
 
 class RaftHost(Host):
@@ -52,12 +53,12 @@ class RaftHost(Host):
         return await self.write(request, key, {"type": "delete"})
 
     async def append(self, request: Request, key: str) -> Response:
-        request.reject_headers("If-Match", "If-None-Match")
         return await self.write(request, key, {"type": "append", "value": base64.b64encode(request.body).decode()})
 
     async def write(self, request: Request, key: str, operation: Json) -> Response:
         request.parameters({})
-        request.reject_headers("Raft-Session", "Raft-Sequence", "If-Unmodified-Since", "Content-Range")
+        request.reject_headers("Raft-Session", "Raft-Sequence", "Raft-Cluster")
+        request.check_write_headers(*CONDITIONS.get(operation["type"], []))
         operation = {**operation, "key": checked_key(key), **condition_in(request)}
         return self.response_to(request, await self.ask({"type": "client_request", "operation": operation}))
 

@@ -1,6 +1,7 @@
 // Raft on the small host: its configuration, its routes, and the elections in its output.
 import type { Request, Response, Route } from "./api.ts";
-import { BadRequest, checkedKey, jsonResponse, parameters, problem, rejectHeaders, unknownOutcome } from "./api.ts";
+import { BadRequest, checkedKey, checkWriteHeaders, jsonResponse, parameters, problem, rejectHeaders,
+  unknownOutcome } from "./api.ts";
 import { Host, type MakeCore } from "./host.ts";
 import type { Json } from "./log.ts";
 import { readOptions } from "./options.ts";
@@ -14,6 +15,7 @@ const CONFIG = {
   max_waiting: 10_000,
   machine: { max_value_bytes: 2 ** 20, max_stored_bytes: String(64 * 2 ** 20) },
 };
+const CONDITIONS = { put: ["If-Match", "If-None-Match"], delete: ["If-Match"], append: [] };
 
 class RaftHost extends Host {
   // What the messages have shown so far. The host never reads the core's fields.
@@ -46,8 +48,8 @@ class RaftHost extends Host {
 
   async write(request: Request, key: string, type: "put" | "delete" | "append"): Promise<Response> {
     parameters(request, {});
-    rejectHeaders(request, "Raft-Session", "Raft-Sequence", "If-Unmodified-Since", "Content-Range");
-    if (type === "append") rejectHeaders(request, "If-Match", "If-None-Match");
+    rejectHeaders(request, "Raft-Session", "Raft-Sequence", "Raft-Cluster");
+    checkWriteHeaders(request, ...CONDITIONS[type]);
     const value = type === "delete" ? undefined : request.body.toString("base64");
     const operation = { type, key: checkedKey(key), value, expected: conditionIn(request) };
     return this.responseTo(request, await this.ask(request, { type: "client_request", operation }));

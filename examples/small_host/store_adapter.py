@@ -52,7 +52,7 @@ class StoreHost(Host):
         if not version:
             raise BadRequest("at-least must be a version, such as 8.3.")
         if request.method != "GET":
-            request.reject_headers("If-Match", "If-None-Match", "If-Unmodified-Since", "Content-Range")
+            request.check_write_headers()
         command = {"type": request.method.lower(), "key": checked_key(key), "level": parameters["level"],
                    "at_least": {"epoch": version[1], "number": version[2]}}
         if request.method == "PUT":

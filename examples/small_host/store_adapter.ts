@@ -1,6 +1,6 @@
 // The store on the small host: its configuration, its routes, and the elections in its output.
 import type { Request, Response, Route } from "./api.ts";
-import { BadRequest, checkedKey, jsonResponse, parameters, problem, rejectHeaders, unknownOutcome } from "./api.ts";
+import { BadRequest, checkedKey, checkWriteHeaders, jsonResponse, parameters, problem, unknownOutcome } from "./api.ts";
 import { Host, type MakeCore } from "./host.ts";
 import type { Json } from "./log.ts";
 import { readOptions } from "./options.ts";
@@ -47,7 +47,7 @@ class StoreHost extends Host {
     const version = /^(0|[1-9]\d{0,14})\.(0|[1-9]\d{0,14})$/.exec(atLeast);
     if (!version) throw new BadRequest("at-least must be a version, such as 8.3.");
     const type = request.method.toLowerCase();
-    if (type !== "get") rejectHeaders(request, "If-Match", "If-None-Match", "If-Unmodified-Since", "Content-Range");
+    if (type !== "get") checkWriteHeaders(request);
     const command: Json = { type, key: checkedKey(key), level, at_least: { epoch: version[1], number: version[2] } };
     if (type === "put") command.value = request.body.toString("base64");
     const result = await this.ask(request, command);

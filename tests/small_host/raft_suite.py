@@ -17,7 +17,12 @@ from cluster import BUILD, GIVE_UP_AFTER_S, ask_any, new_cluster, run, start_all
 FAULT_SECONDS = float(os.environ.get("SMALL_HOST_SECONDS", 0))  # each kind of fault happens at least once
 MIB = 2**20
 IP_MINTTL = 21
+BAD_WRITE_HEADERS = {"If": 400, "If-Match": 400, "If-None-Match": 400, "If-Unmodified-Since": 400, "Range": 400,
+                     "Content-Range": 400, "Idempotency-Key": 400, "Content-Encoding": 415}
 BAD_REQUESTS = [
+    *((status, "POST", "/kv/a/append", b"x", {name: "1"}) for name, status in BAD_WRITE_HEADERS.items()),
+    (400, "DELETE", "/kv/a", None, {"If-None-Match": "*"}),
+    (400, "PUT", "/kv/a", b"x", {"Raft-Cluster": "1"}),
     (400, "PUT", "/kv/" + "k" * 513, b"x"),
     (400, "PUT", "/kv/%ff", b"x"),
     (400, "PUT", "/kv/%z", b"x"),
@@ -33,6 +38,8 @@ BAD_REQUESTS = [
     (404, "GET", "/metrics"),
     (405, "POST", "/kv/a", b"x"),
     (413, "PUT", "/kv/a", b"x" * (MIB + 1)),
+    (413, "PUT", "/kv/a", [b"x" * MIB, b"x"]),  # a list is sent in chunks
+    (501, "PUT", "/kv/a", b"0\r\n\r\n", {"Transfer-Encoding": "gzip, chunked"}),
 ]
 
 
@@ -102,7 +109,7 @@ class RaftHostTests:
 
         key, value = "/kv/caf%C3%A9%2F%0A%E2%80%A8", bytes(range(256))
         self.assertEqual(ask("GET", key).status, 404)
-        version = ask("PUT", key, value).headers["ETag"]
+        version = ask("PUT", key, [value[:99], value[99:]], {"Content-Encoding": "identity"}).headers["ETag"]
         self.assertEqual(ask("GET", key).headers["ETag"], version)
         self.assertEqual(ask("PUT", key, b"", {"If-None-Match": "*"}).status, 412)
         self.assertEqual(ask("POST", f"{key}/append", b"!").status, 204)
@@ -145,6 +152,7 @@ class RaftHostTests:
                 self.assertEqual(reply.json["outcome"], "not_done")
         put = b"PUT /kv/a HTTP/1.1\r\nHost: localhost\r\n"
         for status, head in [(400, b"hello"), (400, put + b"Content-Length: -1"), (431, put + b"X: " + b"x" * 20_000),
+                             (400, put + b"Transfer-Encoding: chunked\r\n\r\n-1"),
                              (100, put + b"Content-Length: 5\r\nExpect: 100-continue")]:
             self.assertEqual(send_raw(node.port, head + b"\r\n\r\n"), b"HTTP/1.1 %d" % status)
         for garbage in (put + b"\r\n", b"null" + b" " * 50 + b"\n", b"x" * 17 * MIB):

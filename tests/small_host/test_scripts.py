@@ -11,7 +11,7 @@ import unittest
 from pathlib import Path
 
 from cluster import EXAMPLES, ROOT, Node, ask_any, free_port, new_cluster, run, start_all, wait_for
-from raft_suite import RaftHostTests
+from raft_suite import BAD_WRITE_HEADERS, RaftHostTests
 
 TASKS, LEASES = "/queues/demo/tasks", "/queues/demo/leases"
 IN_MEMORY = os.environ | {"TMPDIR": "/dev/shm"}  # on a busy disk, a sync can take longer than an election timeout
@@ -78,6 +78,14 @@ class ScriptTests(RaftHostTests):
             self.assertEqual(broker.ask("POST", path, body).status, 400, str(body)[:50])
         self.assertEqual(broker.ask("POST", TASKS, {"payload": "x" * 2**16}).status, 413)
         self.assertEqual(broker.ask("POST", TASKS, b'\xef\xbb\xbf{"payload": 1}\r\n').json, {"ids": ["1"]})
+
+    def test_the_queue_and_the_store_reject_the_headers_that_the_full_servers_reject(self):
+        broker, store = self.server("01-queue/queue"), self.server("02-store/stages/1-one-node/store")
+        for name, status in BAD_WRITE_HEADERS.items():
+            self.assertEqual(store.ask("PUT", "/kv/a", b"x", {name: "1"}).status, status, name)
+            self.assertEqual(broker.ask("POST", LEASES, {"worker": "ann"}, {name: "1"}).status, status, name)
+            enqueued = broker.ask("POST", TASKS, {"payload": 1}, {name: "1"})
+            self.assertEqual(enqueued.status, 201 if name == "Idempotency-Key" else status, name)
 
     def test_the_one_node_store_keeps_its_keys(self):
         node = self.server("02-store/stages/1-one-node/store")

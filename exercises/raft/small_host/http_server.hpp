@@ -40,6 +40,15 @@ inline Received to_request(const http::request<http::string_body>& message, bool
   if (is_local && !is_ip && host != "localhost") {
     return rejected(421, "The Host header must be localhost or an IP address.");
   }
+  const auto is_other = [&](const std::string& name, const char* known) {
+    return request.headers.contains(name) && !boost::beast::iequals(request.headers[name], known);
+  };
+  if (is_other("transfer-encoding", "chunked")) {
+    return rejected(501, "Only the chunked transfer encoding is supported.");
+  }
+  if (request.method != "GET" && is_other("content-encoding", "identity")) {
+    return rejected(415, "Compressed bodies are not supported: remove the Content-Encoding.");
+  }
   return request;
 }
 

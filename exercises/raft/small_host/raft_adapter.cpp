@@ -53,8 +53,8 @@ void reject_unsupported(const Request& request) {
   if (request.path == "/sessions") throw BadRequest("This cluster does not support sessions.");
   if (request.method == "GET") return;
   if (!request.query.empty()) throw BadRequest("A write takes no query.");
-  for (const std::string name : {"raft-session", "raft-sequence", "idempotency-key",
-                                 "if-unmodified-since", "content-range", "content-encoding"}) {
+  for (const std::string name : {"raft-session", "raft-sequence", "raft-cluster", "idempotency-key",
+                                 "if", "if-unmodified-since", "range", "content-range"}) {
     if (request.headers.contains(name)) throw BadRequest(name + " is not supported.");
   }
 }

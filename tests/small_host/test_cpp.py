@@ -1,9 +1,9 @@
 """The small host in C++, built in an exported project as a reader builds it."""
 
+import json
 import os
 import shutil
 import subprocess
-import sys
 import tempfile
 import unittest
 from pathlib import Path
@@ -17,16 +17,24 @@ class Cpp(RaftHostTests, unittest.TestCase):
     def setUpClass(cls):
         home = Path(cls.enterClassContext(tempfile.TemporaryDirectory()))
         answer, cls.project = home / "raft", home / "my project"
-        answer.mkdir()
-        shutil.copy(ROOT / "exercises/raft/node.cpp", answer)
+        (answer / "util").mkdir(parents=True)
+        shutil.copy(ROOT / "exercises/raft/node.cpp", answer / "node_old.cpp")  # must not be compiled
+        (answer / "util/quorum.hpp").write_text("int quorum();\n")
+        (answer / "util/quorum.cpp").write_text('#include "util/quorum.hpp"\nint quorum() { return 2; }\n')
+        uses_helper = '#include "util/quorum.hpp"\nint needed = quorum();\n'
+        (answer / "node.cpp").write_text(uses_helper + (answer / "node_old.cpp").read_text())
         subprocess.run([ROOT / "tools/exercise/exercise", "project", answer, cls.project], check=True)
         subprocess.run("cmake -B build -G Ninja && cmake --build build", shell=True, cwd=cls.project, check=True)
         cls.command = [cls.project / "build/node"]
 
     def test_the_project_passes_its_test(self):
-        done = run(sys.executable, "-m", "unittest", cwd=self.project, env=os.environ | {"TMPDIR": "/dev/shm"})
+        done = run("ctest", "--verbose", cwd=self.project / "build", env=os.environ | {"TMPDIR": "/dev/shm"})
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
         self.assertIn("is the leader", done.stdout)
+
+    def test_the_default_build_has_symbols_warnings_and_optimization(self):
+        for entry in json.loads((self.project / "build/compile_commands.json").read_text()):
+            self.assertLessEqual({"-g", "-Wall", "-O2"}, set(entry["command"].split()))
 
     def test_the_project_uses_every_header_that_it_has_and_none_from_the_checkout(self):
         used = run("ninja", "-C", "build", "-t", "deps", cwd=self.project).stdout

@@ -128,14 +128,16 @@ class ScriptTests(RaftHostTests):
         answer.mkdir()
         (answer / f"node{self.suffix}").write_text(edit(self.command[-1].read_text()))
         (answer / f"raft_support{self.suffix}").touch()
-        (answer / f"helper{self.suffix}").touch()
+        (answer / "util").mkdir()
+        for name in ("helper", "util/quorum", "random"):  # the unused random.py must not hide Python's module
+            (answer / f"{name}{self.suffix}").touch()
         command = [ROOT / "tools/exercise/exercise", "project", answer, project]
         done = run(*command)
         self.assertEqual(done.returncode, 0, done.stderr)
         return project, command
 
     def test_a_project_passes_its_test_and_is_never_overwritten(self):
-        helper = {".py": "import helper\n", ".ts": 'import "./helper.ts";\n'}[self.suffix]
+        helper = {".py": "import os, helper, util.quorum\n", ".ts": 'import "./util/quorum.ts";\n'}[self.suffix]
         project, command = self.export(lambda source: helper + source)
         done = run(*self.interpreter, *self.test_flags, cwd=project, env=IN_MEMORY)
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
@@ -161,10 +163,10 @@ class ScriptTests(RaftHostTests):
 class Python(ScriptTests, unittest.TestCase):
     interpreter = [sys.executable, "-B"]
     suffix = ".py"
-    test_flags = ["-m", "unittest"]
+    test_flags = ["test_cluster.py"]
 
 
 class TypeScript(ScriptTests, unittest.TestCase):
     interpreter = ["node"]
     suffix = ".ts"
-    test_flags = ["--test"]
+    test_flags = ["--test", "cluster.test.ts"]

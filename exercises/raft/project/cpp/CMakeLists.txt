@@ -4,10 +4,16 @@ project(raft_store LANGUAGES CXX)
 set(CMAKE_CXX_STANDARD 23)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)  # for editors
-find_package(Boost 1.81 REQUIRED)
+if(NOT CMAKE_BUILD_TYPE)
+  set(CMAKE_BUILD_TYPE RelWithDebInfo)  # optimized, with symbols for a debugger
+endif()
+add_compile_options(-Wall -Wextra -UNDEBUG)  # -UNDEBUG keeps assert() on
+
+find_package(Boost 1.81 CONFIG REQUIRED)
 find_package(Threads REQUIRED)
 
-add_executable(node node.cpp small_host/main.cpp small_host/raft_adapter.cpp)
+add_executable(node @ANSWER@ small_host/main.cpp small_host/raft_adapter.cpp)
+target_include_directories(node PRIVATE .)
 target_link_libraries(node PRIVATE support Boost::headers Threads::Threads)
 
 # These files rarely change, and compile faster as one.
@@ -15,5 +21,6 @@ file(GLOB_RECURSE support_sources CONFIGURE_DEPENDS support/*.cpp)
 add_library(support STATIC ${support_sources})
 set_target_properties(support PROPERTIES UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 0)
 target_include_directories(support PUBLIC support)
-# Every byte is checksummed. Unoptimized, that is slow enough to make a lagging follower time out on a busy machine.
-set_source_files_properties(support/wire/crc32c.cpp PROPERTIES COMPILE_OPTIONS -O2)
+
+enable_testing()
+add_test(NAME cluster COMMAND python3 ${PROJECT_SOURCE_DIR}/test_cluster.py)

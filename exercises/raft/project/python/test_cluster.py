@@ -1,4 +1,4 @@
-"""Starts three real nodes, and kills the leader. Run it with: python3 -m unittest"""
+"""Starts three real nodes, and kills the leader. Run it with: python3 test_cluster.py"""
 
 import http.client
 import socket
@@ -66,3 +66,7 @@ class ClusterTest(unittest.TestCase):
             self.kill(node)
         self.start_all()
         self.assertEqual(self.ask_leader("GET", "/kv/greeting")[1], b"hello again")
+
+
+if __name__ == "__main__":
+    unittest.main()

@@ -1,4 +1,4 @@
-// Starts three real nodes, and kills the leader. Run it with: node --test
+// Starts three real nodes, and kills the leader. Run it with: node --test cluster.test.ts
 import assert from "node:assert/strict";
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";

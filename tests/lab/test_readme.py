@@ -3,7 +3,6 @@
 import re
 import subprocess
 import tempfile
-import urllib.request
 
 from labtest import ROOT, LabTest, other_ports
 from processes import free_port
@@ -26,8 +25,7 @@ class Readme(LabTest):
         running = None
         for command in commands():
             if command[0] == "python3":
-                self.check_server(command)
-                continue
+                continue  # the next test runs these
             self.assertEqual(command[0], "./lab")
             arguments = command[1:]
             if arguments == ["test"]:
@@ -38,17 +36,21 @@ class Readme(LabTest):
                 self.lab_ok(*arguments)
         self.assertEqual(running.wait(), 0, "./lab down ends ./lab up cleanly")
 
-    def check_server(self, command: list[str]) -> None:
-        port = free_port()
-        command[command.index("--port") + 1] = str(port)
+    def test_the_queue_works_without_compiling(self):
+        server, producer, worker = (command for command in commands() if command[0] == "python3")
+        for client in (producer, worker):
+            self.assertIn(f'default="127.0.0.1:{server[-1]}"', (ROOT / client[1]).read_text())
+        server[-1] = str(free_port())
+        address = f"127.0.0.1:{server[-1]}"
         data = self.enterContext(tempfile.TemporaryDirectory())
-        with subprocess.Popen([*command, "--data-dir", data], cwd=ROOT, stdout=subprocess.PIPE, text=True) as server:
-            try:
-                self.assertIn(f"127.0.0.1:{port}", server.stdout.readline())
-                with urllib.request.urlopen(f"http://127.0.0.1:{port}/queues/photos/tasks", b'{"payload": 1}') as reply:
-                    self.assertEqual(reply.status, 201)
-            finally:
-                server.kill()
+        self.assertIn(address, self.first_line_of(*server, "--data-dir", data))
+        subprocess.run([*producer, "--server", address], cwd=ROOT, check=True)
+        self.assertIn("task 1  done", self.first_line_of(*worker, "--server", address))
+
+    def first_line_of(self, *command: str) -> str:
+        process = self.enterContext(subprocess.Popen(command, cwd=ROOT, stdout=subprocess.PIPE, text=True))
+        self.addCleanup(process.kill)
+        return process.stdout.readline()
 
     def start_up(self) -> subprocess.Popen:
         return self.in_foreground(*other_ports(), seconds=600.0)

@@ -1,5 +1,6 @@
 """The project of `./lab exercise project raft` in containers."""
 
+import re
 import shutil
 import subprocess
 import tempfile
@@ -8,6 +9,7 @@ from pathlib import Path
 from composetest import ROOT, ComposeTest
 
 NODES = range(1, 6)
+CHAPTER = ROOT / "src/consensus/10-from-a-core-to-a-server.md"
 
 
 class Project(ComposeTest):
@@ -25,7 +27,11 @@ class Project(ComposeTest):
         answer.mkdir()
         shutil.copy(ROOT / solution, answer)
         subprocess.run([ROOT / "tools/exercise/exercise", "project", answer, self.folder], check=True)
-        self.with_each_compose(self.kill_the_leader, languages=[""])
+        self.with_each_compose(self.inject_faults, languages=[""])
+
+    def inject_faults(self):
+        self.kill_the_leader()
+        self.cut_the_network_as_the_chapter_does()
 
     def accepted_by(self, *request):
         return self.wait_for(lambda: [node for node in NODES if self.ask(node, *request) is not None], "a leader")[0]
@@ -38,3 +44,16 @@ class Project(ComposeTest):
         self.compose("start", f"node-{leader}")
         self.wait_for(lambda: self.ask(leader, "/kv/b?consistency=stale") == b"after", "the old leader to catch up")
         self.assertEqual(self.ask(leader, "/kv/a?consistency=stale"), b"before")
+
+    def cut_the_network_as_the_chapter_does(self):
+        disconnect, connect = re.findall(r"`(docker network .*?)`", CHAPTER.read_text())
+        reports = self.log("node-2").count("Cannot reach node 1")
+        self.type(disconnect)
+        self.wait_for(lambda: self.log("node-2").count("Cannot reach node 1") > reports, "a report of the outage")
+        self.accepted_by("/kv/c", "PUT", b"during")
+        self.type(connect)
+        self.wait_for(lambda: self.ask(1, "/kv/c?consistency=stale") == b"during", "node 1 to catch up")
+
+    def type(self, command):
+        command = command.replace("my-raft", self.project).replace("docker compose", " ".join(self.composer))
+        subprocess.run(command, shell=True, cwd=self.folder, env=self.environment(), check=True)

@@ -123,8 +123,10 @@ class Peers {
         std::function<void(const Envelope&)> on_message)
       : id_(options.id),
         on_message_(std::move(on_message)),
-        listener_(loop, options.for_peers, max_peer_connections,
-                  [this](Stream& stream) { close_when_silent(stream); return receive(stream); }) {
+        listener_(loop, options.for_peers, max_peer_connections, [this](Stream& stream) {
+          close_when_silent(stream);
+          return receive(stream);
+        }) {
     warn_unless_listening(loop, options);
     for (const auto& [id, address] : options.members) {
       links_.try_emplace(id, loop, id, address, id == id_);

@@ -15,12 +15,16 @@ find_package(Threads REQUIRED)
 add_executable(node @ANSWER@ small_host/main.cpp small_host/raft_adapter.cpp)
 target_include_directories(node PRIVATE .)
 target_link_libraries(node PRIVATE support Boost::headers Threads::Threads)
+# This file includes Boost, which takes much longer to compile with full optimization.
+set_source_files_properties(small_host/main.cpp PROPERTIES COMPILE_OPTIONS -Og)
 
 # These files rarely change, and compile faster as one.
 file(GLOB_RECURSE support_sources CONFIGURE_DEPENDS support/*.cpp)
 add_library(support STATIC ${support_sources})
 set_target_properties(support PROPERTIES UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 0)
 target_include_directories(support PUBLIC support)
+# g++ 12 gives a false warning inside std::variant.
+target_compile_options(support PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>)
 
 enable_testing()
 add_test(NAME cluster COMMAND python3 ${PROJECT_SOURCE_DIR}/test_cluster.py)

@@ -1,8 +1,8 @@
 # How a reader's C++ is built. docs/decisions/0059-only-the-answer-is-sanitized.md gives the reasons.
 
 # The warnings that usually mean a bug. tools/exercise/compiler_warnings.py filters them further.
-set(answer_warnings -Wall -Wempty-body -Wimplicit-fallthrough -Wtype-limits -Weffc++ -Wno-unused -Wunused-value
-  -Wno-comment -Wno-non-virtual-dtor -Wno-range-loop-construct -Wno-reorder -Wno-sign-compare -Wno-switch)
+set(answer_warnings -Wall -Wempty-body -Wimplicit-fallthrough -Wtype-limits -Wno-unused -Wunused-value
+  -Wno-comment -Wno-range-loop-construct -Wno-reorder -Wno-sign-compare -Wno-switch)
 # The omitted checks are slow to compile, and AddressSanitizer reports most of the same mistakes.
 set(sanitizers -fsanitize=address,undefined,float-cast-overflow
   -fno-sanitize=alignment,null,object-size,pointer-overflow,vptr -fno-sanitize-recover=all)
@@ -17,23 +17,33 @@ if(NOT LAB_WASM AND NOT EXISTS ${probe})
     LINK_OPTIONS ${sanitizer_link_options} COPY_FILE ${probe} NO_CACHE)
 endif()
 
-# lab_checked_header(HEADER REGEX REPLACEMENT): answers get a copy of this header of libstdc++ that calls
-# harness/container_checks.hpp. If a version of the library does not match REGEX, it only lacks that check.
+# lab_checked_header(HEADER MISTAKE REPLACEMENT REGEX...): answers get a copy of this header of libstdc++ that calls
+# harness/container_checks.hpp. If any REGEX does not match, MISTAKE is added to undetected.txt, which a check reports.
 set(checked_headers ${CMAKE_CURRENT_BINARY_DIR}/checked_headers)
-function(lab_checked_header header regex replacement)
+file(WRITE ${checked_headers}/undetected.txt "")
+function(lab_checked_header header mistake replacement)
   find_file(original ${header} PATHS ${CMAKE_CXX_IMPLICIT_INCLUDE_DIRECTORIES} NO_DEFAULT_PATH NO_CACHE)
+  set(text "")
   if(original)
     set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${original})
     file(READ ${original} text)
-    string(REGEX REPLACE "${regex}" "${replacement}" text "${text}")
-    file(CONFIGURE OUTPUT ${checked_headers}/${header} @ONLY
-      CONTENT "#include <container_checks.hpp>\n#line 1 \"@original@\"\n@text@")
   endif()
+  foreach(regex IN LISTS ARGN)
+    if(NOT text MATCHES "${regex}")
+      file(APPEND ${checked_headers}/undetected.txt "${mistake}\n")
+      file(REMOVE ${checked_headers}/${header})
+      return()
+    endif()
+    string(REGEX REPLACE "${regex}" "${replacement}" text "${text}")
+  endforeach()
+  file(CONFIGURE OUTPUT ${checked_headers}/${header} @ONLY
+    CONTENT "#include <container_checks.hpp>\n#line 1 \"@original@\"\n@text@")
 endfunction()
-lab_checked_header(bits/stl_tree.h "(static_cast<_Link_type>|_Rb_tree_increment) ?\\(_M_node\\)"
-  "\\1(::lab_checks::require_element(_M_node))")
-lab_checked_header(bits/stl_vector.h "(#define _GLIBCXX_ASAN_ANNOTATE_SHRINK\\(n\\))\n"
-  "\\1 ::lab_checks::fill_removed(this->_M_impl._M_finish, n)\n")
+lab_checked_header(bits/stl_tree.h "the end() of a map or set that is used as an element"
+  "\\1(::lab_checks::require_element(_M_node))"
+  "(static_cast<_Link_type>|static_cast<_Node_ptr>) ?\\(_M_node\\)" "(_Rb_tree_increment) ?\\(_M_node\\)")
+lab_checked_header(bits/stl_vector.h "an element that is used after its removal from a vector"
+  "\\1 ::lab_checks::fill_removed(this->_M_impl._M_finish, n)\n" "(#define _GLIBCXX_ASAN_ANNOTATE_SHRINK\\(n\\))\n")
 
 # lab_answer(NAME HARNESS FOLDER [SANITIZE] SOURCES ... [OWN_TESTS ...] [LINKS ...] [OPTIONS ...]): mine_NAME, which
 # checks the C++ answer in FOLDER, and mine_NAME_own with the reader's own tests. tools/exercise/build.py calls it.

@@ -357,8 +357,9 @@ class Elsewhere(ContainerMachine):
         pages = [*ROOT.glob("src/**/*.md"), *ROOT.glob("src/generated/**/*.txt"), *ROOT.glob("recipes/*.md")]
         book = "\n".join(page.read_text() for page in pages)
         commands = "".join(set(re.findall(r"(?m)^(?:\$ )?\./lab (.*\n)", book)))
+        commands += "exercise debug my/hand-out/queue.cpp\n"  # whatever the developer's own my/ contains
         needed = subprocess.check_output(["bash", "-c", script], cwd=ROOT, input=commands, text=True).split()
-        self.assertLess({"clang", "proxy", "kafka"}, set(needed))
+        self.assertLess({"clang", "gdb", "proxy", "kafka"}, set(needed))
         self.assertEqual(set(needed) - {*more.split(), *base.split()}, set())
 
     def test_a_moved_port_is_published_where_it_is(self):

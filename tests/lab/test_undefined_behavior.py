@@ -1,8 +1,12 @@
 """./lab exercise check names the line at which a C++ answer has undefined behavior, and shows warnings."""
 
 import resource
+import subprocess
 
-from answer_test import AnswerTest
+from answer_test import ROOT, AnswerTest
+
+# isort: split
+import build
 
 # Each is one line of on_lease, with what the report must say. A variable selects the line, so they are compiled once.
 MISTAKES = {
@@ -33,7 +37,17 @@ class UndefinedBehavior(AnswerTest):
                 self.env["MISTAKE"] = str(number)
                 self.assertRegex(self.check("hand-out", 1), rf"failed: .*{cause}.*\n  at {self.line_of(file, line)}")
         self.env["MISTAKE"] = "-1"
-        self.check("hand-out", 0)
+        self.assertNotIn("cannot detect", self.check("hand-out", 0))
+
+    def test_a_header_that_cannot_be_patched_names_the_missing_protection(self):
+        (self.mine / "bits").mkdir(parents=True)
+        (self.mine / "sanitizer_probe").touch()
+        (self.mine / "bits/stl_vector.h").write_text("#define _GLIBCXX_ASAN_ANNOTATE_SHRINK(n)\n")
+        for pointer, note in [("_Renamed", r"^note: .* cannot detect the end\(\) of a map.*$"), ("_Node_ptr", "^$")]:
+            (self.mine / "bits/stl_tree.h").write_text(f"static_cast<{pointer}>(_M_node); _Rb_tree_increment(_M_node);")
+            subprocess.run(["cmake", "-Wno-dev", f"-DCMAKE_CXX_IMPLICIT_INCLUDE_DIRECTORIES={self.mine}", "-P",
+                            ROOT / "exercises/answer.cmake"], cwd=self.mine, check=True)
+            self.assertRegex("\n".join(build.missing_protections(self.mine)), note)
 
     def test_a_use_after_free_names_both_lines_also_for_a_teacher(self):
         file = self.answer("hand-out", "c++", ("    tasks.pop_front();\n", ""),
@@ -47,18 +61,11 @@ class UndefinedBehavior(AnswerTest):
 
     def test_warnings_appear_in_every_check_and_fail_nothing(self):
         file = self.answer("hand-out", "c++", ("namespace queue {", """int sign(int x) { if (x > 0) return 1; }
-struct Counter {
-  Counter() { assigned = 0; }
-  int assigned;
-  int forgotten;
-  std::string name;
-};
 namespace queue {"""), (START, f"{START}  int unused = 0;\n"))
         for _ in range(2):
             report = self.check("hand-out", 0)
             self.assertRegex(report, rf"warning: .*non-void.*\n  at {self.line_of(file, 'int sign')}")
-            self.assertRegex(report, rf"warning: .*no initial value.*\n  at {self.line_of(file, 'forgotten')}")
-            self.assertEqual(report.count("warning: "), 2, report)
+            self.assertEqual(report.count("warning: "), 1, report)
             self.assertRegex(report, r"warnings above.*\n\nPASSED")
 
     def test_a_correct_answer_passes_where_the_sanitizers_cannot_run(self):

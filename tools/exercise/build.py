@@ -12,6 +12,7 @@ import sys
 import tempfile
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
+from pathlib import Path
 from typing import TextIO
 
 import commands
@@ -39,10 +40,10 @@ class Built:
 
     error: str = ""
     warnings: list[str] = field(default_factory=list)
-    is_sanitized: bool = True
+    notes: list[str] = field(default_factory=list)  # about the protections that this machine lacks
 
     def print_warnings(self, file: TextIO) -> None:
-        if lines := self.warnings + ([] if self.is_sanitized else [NO_SANITIZERS]):
+        if lines := self.warnings + self.notes:
             print(*lines, "", sep="\n", file=file, flush=True)
 
 
@@ -123,7 +124,14 @@ def build(answers: Sequence[Answer], others: Sequence[str] = ()) -> Built:
                 keep_programs(one, targets)
         if status != 0:
             return Built(first_error(words))
-        return Built("", [warning for one in in_cpp for warning in warnings_of(one)], sanitize)
+        notes = ([] if sanitize else [NO_SANITIZERS]) + (missing_protections(BUILD / "exercises") if in_cpp else [])
+        return Built("", [warning for one in in_cpp for warning in warnings_of(one)], notes)
+
+
+def missing_protections(build_folder: Path) -> list[str]:
+    """A note for each standard header that exercises/answer.cmake could not patch."""
+    mistakes = (build_folder / "checked_headers" / "undetected.txt").read_text().splitlines()
+    return [f"note: with this C++ library, the check cannot detect {mistake}." for mistake in mistakes]
 
 
 def can_sanitize() -> bool:

@@ -23,8 +23,9 @@ DESTROYED = "destroyed at:\n"  # from undefined_behavior.cpp
 UNDEFINED = r"(?m)^={20,}$|^AddressSanitizer:|undefined behavior: "  # begins such a report
 OUR_LINE = r"\| |\[[ =A-Z-]{10}\]|\s*\d+\.\d{6}s "  # of a test's story, GoogleTest or a transcript
 ADVICE = {
-    "ERR_MODULE_NOT_FOUND": 'Node needs the whole name of a file: import { x } from "./helper.ts".',
-    "does not provide an export named": "If that name is a type, import it as one: import { type Name } from ...",
+    "Cannot find package": "Install that package with npm, or start the name of your own file with ./",
+    "Cannot find module": 'Node needs the whole name of a file: import { x } from "./helper.ts".',
+    "does not provide an export named": "Check its spelling. If it is a type, write: import { type Name } from ...",
     "ModuleNotFoundError": "To use an installed package, activate its virtual environment before you run ./lab.",
 }
 
@@ -53,8 +54,9 @@ def native_stack(command: list[str]) -> str:
 
 
 def source_lines(program: str, trace: str) -> str:
-    """A frame of `trace` has an offset if the program is position-independent, and otherwise an address."""
-    addresses = re.findall(rf"(?m)^{re.escape(program)}(?:\(\+|\[)(0x[0-9a-f]+)", trace)
+    """A frame of `trace` has an offset if the program is position-independent, and otherwise an address:
+    `program(+0x114f)`, `program[0x40114f]`, or since glibc 2.40 `program() [0x40114f]`."""
+    addresses = re.findall(rf"(?m)^{re.escape(program)}[()+\[ ]+(0x[0-9a-f]+)", trace)
     asked = "\n".join(hex(max(0, int(address, 16) - back)) for address in addresses for back in LOOK_BACK_BYTES)
     found = re.split(r"(?m)^0x\w+\n", subprocess.run(["addr2line", "--addresses", "--inlines", "--exe", program],
                                                      input=asked, capture_output=True, text=True, check=False).stdout)

@@ -36,7 +36,7 @@ def has_typescript() -> bool:
 
 def python_environment(is_core: bool, stray_modules: Sequence[Path]) -> list[str]:
     path = os.pathsep.join(filter(None, [str(PRELOAD), os.environ.get("PYTHONPATH")]))
-    environment = [f"PYTHONPATH={path}", "PYTHONUNBUFFERED=1"]
+    environment = [f"PYTHONPATH={path}", "PYTHONUNBUFFERED=1", "PYTHON_COLORS=0"]  # crashes.py reads tracebacks
     environment += ["PYTHONHASHSEED=0"] if is_core else []  # or the order of a set would differ between runs
     environment += [f"LAB_STRAY_MODULES={','.join(one.stem for one in stray_modules)}"] if stray_modules else []
     return environment

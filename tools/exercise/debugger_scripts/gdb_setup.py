@@ -1,6 +1,9 @@
 """gdb runs this before a reader's C++ answer."""
 
+import importlib
+import sys
 from collections.abc import Iterator
+from pathlib import Path
 
 import gdb.types  # type: ignore[import-untyped]
 
@@ -47,6 +50,11 @@ def start(folder: str, places: list[str]) -> None:
                     "skip -rfunction ^(std|__gnu_cxx)::", *(f"break {place}" for place in places)):
         gdb.execute(command, to_string=True)
 
+
+# conda-forge installs the library's printers beside its Python, where gdb does not look for them.
+if printers := sorted(Path(sys.prefix).glob("share/gcc-*/python/libstdcxx")):
+    sys.path.append(str(printers[-1].parent))
+    importlib.import_module("libstdcxx.v6").register_libstdcxx_printers(None)
 
 # The first object file is the program, whose printers precede the library's.
 gdb.events.new_objfile.connect(lambda _: setattr(gdb.objfiles()[0], "pretty_printers", [printer_for]))

@@ -42,6 +42,14 @@ class Places(TestCase):
                 self.assertIn("called from my/answer/node.cpp:10", caller)
         self.assertEqual(crashes.places(crashes.native_stack([program, "fine"]), self.folder), [])
 
+    def test_a_frame_has_its_line_in_the_formats_of_old_and_new_glibc(self):
+        source, program = self.folder / "node.cpp", str(self.folder / "sim")
+        source.write_text('int main() { __builtin_printf("%p", main); }\n')
+        subprocess.run(["g++", "-g", "-no-pie", source, "-o", program], check=True)
+        address = subprocess.check_output([program], text=True)
+        for frame in (f"{program}[{address}]", f"{program}() [{address}]"):
+            self.assertIn("node.cpp:1", crashes.source_lines(program, frame))
+
     def test_python_names_the_readers_line_and_not_the_librarys(self):
         source = self.folder / "node.py"
         source.write_bytes(b"\xef\xbb\xbfimport json\r\ndef step():\r\n    json.loads('{')\r\nstep()\r\n")

@@ -1,6 +1,7 @@
 // What the exercise asks for, tried on one node, by hand: with the tools of
 // exercises/harness/store/bench.hpp.
 #include "bench.hpp"
+#include "inherited_name.hpp"
 
 namespace store {
 
@@ -140,6 +141,10 @@ TEST(Albums, SimilarKeysAreDifferentAlbums) {
   for (const std::string& key : keys) {
     bench.finds(Get{key}, key + ".jpg", 1, "A write changes only the album with exactly its key.");
   }
+  const char* name = exercise::inherited_name();
+  bench.misses(Get{name});
+  bench.accepts(put(name, "lake.jpg"));
+  bench.finds(Get{name}, "lake.jpg");
 }
 
 TEST(Albums, AValueIsAnySequenceOfBytes) {

@@ -1,5 +1,6 @@
 // exercises/harness/queue/broker.hpp drives the broker. Leases last ten seconds by default.
 #include "broker.hpp"
+#include "inherited_name.hpp"
 
 namespace queue {
 
@@ -60,6 +61,9 @@ TEST(HandOut, EachQueueHasItsOwnPhotos) {
   broker.gets_in_order("Ann", ids, {.max = 5}, R"(Ann asked the queue "photos".)");
   broker.gets_in_order("Bob", {letter, reply}, {.max = 5, .queue = "mail"},
                        "Handing out the tasks of one queue must not change another queue.");
+  const char* name = exercise::inherited_name();
+  broker.gets_nothing("Ann", "That queue has no task.", {.queue = name});
+  broker.gets("Ann", broker.enqueue("lake.jpg", name), "", {.queue = name});
 }
 
 TEST(HandOut, AnAckLeavesTheWaitingPhotosAlone) {

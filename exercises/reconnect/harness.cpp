@@ -58,6 +58,7 @@ class Outage {
 
   /// Bob types so often that several of his messages are pending during a reconnect.
   void run_with_a_fast_typist() {
+    id_prefix_.clear();  // a plain JavaScript object sorts the keys that look like integers
     open();
     for (int steps = 0; steps < 14; ++steps) {
       const std::uint64_t draw = one_.prng.below(7);
@@ -122,7 +123,7 @@ class Outage {
 
   void type() {
     // Real IDs are random, so sorting these must not restore the order either.
-    const std::string id = "id-" + std::to_string(replay_.events.size() * 37 % 101);
+    const std::string id = id_prefix_ + std::to_string(replay_.events.size() * 37 % 101);
     typed_.push_back(id);
     pending_[id] = "photo " + std::to_string(replay_.events.size());
     one_.tell("Bob", "types", id);
@@ -217,14 +218,16 @@ class Outage {
   void check_order() {
     const auto [typed, stored] = std::ranges::mismatch(typed_, stored_);
     if (stored == stored_.end()) return;
-    one_.broken("in-order",
-                "Bob typed " + *typed + " before " + *stored + ", but the room has " + *stored +
-                    " first. Send a message only once the one before it is acknowledged");
+    one_.broken("in-order", "Bob typed ID " + *typed + " before ID " + *stored +
+                                ", but the room has ID " + *stored +
+                                " first. Keep the messages in a list, and send each only once the "
+                                "message before it is acknowledged");
   }
 
   Case& one_;
   Replay replay_;
   Replayer replayer_;
+  std::string id_prefix_ = "id-";
   bool is_open_ = false;
   bool is_joined_ = false;  // at the server
   std::deque<Step> to_server_;

@@ -1,5 +1,6 @@
 // Ann and Bob use darkroom, alps and other rooms.
 #include "gtest/gtest.h"
+#include "inherited_name.hpp"
 #include "one_server.hpp"
 
 namespace chat {
@@ -23,6 +24,10 @@ TEST(Rooms, EachRoomCountsFromOne) {
   server.say_in(ann, "darkroom", "Anybody?");
   server.expect_said(2);
   server.expect_sent(ann, {1, 1, 2}, "One connection can be in several rooms.");
+  const char* name = exercise::inherited_name();
+  server.join_room(bob, name);
+  server.say_in(bob, name, "Hello?");
+  server.expect_sent(bob, {1});
 }
 
 TEST(Rooms, OnlyItsMembersPostInARoom) {

@@ -1,5 +1,6 @@
 // exercises/harness/queue/broker.hpp drives the broker. Leases last ten seconds by default.
 #include "broker.hpp"
+#include "inherited_name.hpp"
 
 namespace queue {
 
@@ -56,6 +57,9 @@ TEST(WorkerDies, AWorkerGetsTasksOfItsOwnQueueOnly) {
   broker.ack(broker.gets("Bob", letter,
                          "The first lease on this task has ended, so it is free again.",
                          {.queue = "mail"}));
+  const char* name = exercise::inherited_name();
+  broker.gets_nothing("Ann", "That queue has no task.", {.queue = name});
+  broker.gets("Ann", broker.enqueue("lake.jpg", name), "", {.queue = name});
 }
 
 TEST(WorkerDies, EachLeaseLastsAsLongAsItsWorkerAsked) {

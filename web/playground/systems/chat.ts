@@ -26,7 +26,7 @@ const BROKER = "n1";
 const ROOMS: Record<string, string> = { "room-0": "darkroom", "room-1": "alps" };
 
 const slotOf = ({ room, number }: Data): string => `${room} ${number}`;
-const roomOf = (room: string): string => ROOMS[room] ?? clip(room);
+const roomOf = (room: string): string => (Object.hasOwn(ROOMS, room) ? ROOMS[room] : clip(room));
 /** The main room goes without saying. */
 const placeOf = (room: string, number: number): string => `${room === "room-0" ? "" : `${roomOf(room)} `}#${number}`;
 

@@ -303,11 +303,37 @@ function decode(wire: Json): Json {
   return item;
 }
 
-function encode(item: object): Json {
+/** What is sent or saved of each kind of object. A spread, such as { ...task }, may bring other fields along. */
+const FIELDS: Record<string, string[] | undefined> = {
+  enqueued: ["type", "tasks"],
+  leased: ["type", "tasks"],
+  dead_letters: ["type", "tasks", "more"],
+  done: ["type"],
+  refused: ["type", "reason", "retry_after_ms"],
+  LeasedTask: ["task", "payload", "expires_at", "attempt", "max_attempts", "token"],
+  DeadLetter: ["task", "queue", "payload", "attempts", "max_attempts", "enqueued_at", "state"],
+  task_enqueued: ["type", "task", "at", "queue", "payload", "delay_ms", "max_attempts", "hops"],
+  task_leased: ["type", "task", "at", "token", "worker", "attempt", "visibility_ms"],
+  lease_extended: ["type", "task", "at", "visibility_ms"],
+  task_returned: ["type", "task", "at", "reason", "delay_ms"],
+  task_failed: ["type", "task", "at", "reason"],
+  task_completed: ["type", "task", "at"],
+  task_retried: ["type", "task"],
+  task_dropped: ["type", "task"],
+};
+
+/** A failed check lists these fields, because an extra field may be a misspelled optional field. */
+function reportIgnored(kind: string, field: string): void {
+  process.getBuiltinModule("node:diagnostics_channel").channel("lab:ignored-field").publish(`${field} in ${kind}`);
+}
+
+function encode(item: object, kind: string): Json {
   const wire: Json = {};
   for (const [key, value] of Object.entries(item)) {
     const name = key.replace(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`);
-    if (name === "token") wire.lease = { incarnation: value.split("-")[0], number: value.split("-")[1] };
+    if (value === undefined) continue;
+    if (FIELDS[kind]?.includes(name) === false) reportIgnored(kind, key);
+    else if (name === "token") wire.lease = { incarnation: value.split("-")[0], number: value.split("-")[1] };
     else if (name === "payload") wire.payload = Buffer.from(value).toString("base64");
     else if (name === "task") wire.task = String(value);
     else wire[name] = TIMES.includes(name) ? String(Math.round(value * MS)) : value;
@@ -361,10 +387,12 @@ class Counts {
   }
 }
 
+const keyOf = ({ session, request }: Caller): string => `${session}/${request}`;
+
 /** Runs a Broker as a Core. */
 class Adapter extends Core {
   readonly #BrokerClass: typeof Broker;
-  readonly #waiting = new Map<Caller, boolean>(); // whether its client is still connected
+  readonly #waiting = new Map<string, boolean>(); // by keyOf(caller): whether its client is still connected
   readonly #counts = new Counts();
   #broker?: Broker;
   #madeUpTokens = 0;
@@ -384,41 +412,41 @@ class Adapter extends Core {
       this.#broker.onStart({ records, lastWrite: Number(event.recovered.last_control) });
     } else if (event.type === "request" && camelCase(`on_${event.command.type}`) in Broker.prototype) {
       const caller = { session: event.session, request: event.request };
-      this.#waiting.set(caller, true);
+      this.#waiting.set(keyOf(caller), true);
       this.#broker?.onRequest(caller, decode(event.command) as AnyCommand);
     } else if (event.type === "request") {
       this.reply(event, UNSUPPORTED);
     } else if (event.type === "persisted") {
       this.#broker?.onPersisted(Number(event.seq));
     } else if (event.type === "closed") {
-      for (const caller of this.#waiting.keys()) {
-        if (caller.session === event.session) this.#waiting.set(caller, false);
+      for (const key of this.#waiting.keys()) {
+        if (key.startsWith(`${event.session}/`)) this.#waiting.set(key, false);
       }
     }
   }
 
   replyTo(caller: Caller, result: Result): void {
-    const isGone = this.#waiting.get(caller) === false;
-    this.#waiting.delete(caller);
+    const isGone = this.#waiting.get(keyOf(caller)) === false;
+    this.#waiting.delete(keyOf(caller));
     if (isGone) return;
-    this.reply(caller as Request, { ...result, ...this.#encodeTasks(result) });
+    this.reply(caller as Request, encode({ ...result, ...this.#encodeTasks(result) }, result.type));
     if (this.returned?.result === result) this.outputPlaces?.replies.splice(-1, 1, lineOf(this.returned.handler));
   }
 
   #encodeTasks(result: Result): Json {
     if (result.type === "enqueued") return { tasks: result.tasks.map(String) };
     if (result.type === "dead_letters")
-      return { tasks: result.tasks.map((one) => encode({ ...one, state: "failed" })) };
+      return { tasks: result.tasks.map((one) => encode({ ...one, state: "failed" }, "DeadLetter")) };
     if (result.type !== "leased") return {};
     const madeUp = () => leaseToken(Number(this.incarnation), ++this.#madeUpTokens);
-    return {
-      tasks: result.tasks.map((one) => encode({ attempt: 1, maxAttempts: 1, ...one, token: one.token ?? madeUp() })),
-    };
+    const complete = ({ attempt = 1, maxAttempts = 1, ...task }: LeasedTask) =>
+      encode({ attempt, maxAttempts, ...task, token: task.token ?? madeUp() }, "LeasedTask");
+    return { tasks: result.tasks.map(complete) };
   }
 
   writeChanges(number: number, records: Change[]): void {
     const complete = records.map((record) => (record.type === "task_enqueued" ? { ...record, hops: 0 } : record));
-    this.write(number, complete.map(encode) as LogRecord[]);
+    this.write(number, complete.map((record) => encode(record, record.type)) as LogRecord[]);
     for (const record of records) this.#counts.add(record, this.wall / MS);
   }
 
@@ -450,7 +478,8 @@ export function serve(Served: typeof Broker | (new (config: Config, seed: bigint
     return;
   }
   if (process.stdin.isTTY) {
-    console.error(`This is a broker. Start it as a server:\n  node "${process.argv[1]}" --port 4100`);
+    const launcher = process.env.LAB_ROOT ? "./lab run " : ""; // the Node on the PATH may be too old
+    console.error(`This is a broker. Start it as a server:\n  ${launcher}node "${process.argv[1]}" --port 4100`);
     console.error("Or run it with workers and a dashboard:");
     console.error(`  ./lab up queue --core 'node "${process.argv[1]}"'`);
     process.exit(1);

@@ -86,7 +86,10 @@ export class Node {
   onTimeout(): void {}
 
   reply(request: Request, result: Result): void {
-    this.#emit("replies", { ...request.address, result: toWire(result) });
+    // An entry that onStart() kept is still a DiskRecord, whose type wins in { type: "found", ...entry }.
+    const given = result as Result | DiskRecord;
+    const meant = given.type === "entry" ? { ...given, type: given.value ? "found" : "missing" } : given;
+    this.#emit("replies", { ...request.address, result: toWire(meant) });
   }
 
   /** Appends the record to the log, and calls `onDurable` once it is on disk. */
@@ -192,14 +195,47 @@ function callingLine(): string {
 /** Fields that the protocol requires, but only the complete node uses. */
 const UNUSED: Record<string, object> = { heartbeat: { hears_majority: true, copies: "0" }, compare: { after: "" } };
 
+/** What is sent or saved of each kind of object. A spread, such as { ...entry }, may bring other fields along. */
+const FIELDS: Record<string, string[] | undefined> = {
+  version: ["epoch", "number"],
+  known: ["epoch", "number"],
+  versions: ["key", "version"],
+  entry: ["key", "version", "value"],
+  promise: ["epoch"],
+  written: ["version"],
+  found: ["value", "version"],
+  missing: ["version"],
+  refused: ["reason"],
+  unknown: [],
+  heartbeat: ["epoch", "leader", "hears_majority", "copies"],
+  stand: ["epoch"],
+  promised: ["epoch"],
+  replicate: ["epoch", "number", "entry"],
+  repair: ["number", "entry"],
+  ask: ["number", "key", "known"],
+  has: ["number", "version", "value"],
+  compare: ["versions", "after"],
+};
+
+/** A failed check lists these fields, because an extra field may be a misspelled optional field. */
+function reportIgnored(kind: string, field: string): void {
+  process.getBuiltinModule("node:diagnostics_channel").channel("lab:ignored-field").publish(`${field} in ${kind}`);
+}
+
 // On the wire, 64-bit integers are strings of digits and values are base64.
 const isLong = (name: string): boolean => name === "epoch" || name === "number";
 
 function toWire(value: unknown, name = ""): unknown {
   if (value instanceof Uint8Array) return Buffer.from(value).toString("base64");
-  if (Array.isArray(value)) return value.map((item) => toWire(item));
+  if (Array.isArray(value)) return value.map((item) => toWire(item, name));
   if (typeof value !== "object" || value === null) return isLong(name) ? String(value) : value;
-  return Object.fromEntries(Object.entries(value).map(([key, field]) => [key, toWire(field, key)]));
+  const kind = name || (value as Message).type; // only the outermost object has a type
+  const wire: Record<string, unknown> = {};
+  for (const [key, field] of Object.entries(value)) {
+    if (FIELDS[kind]?.includes(key) === false && (name || key !== "type")) reportIgnored(kind, key);
+    else wire[key] = toWire(field, key);
+  }
+  return wire;
 }
 
 function fromWire(name: string, value: unknown): unknown {
@@ -231,7 +267,8 @@ export function serve(NodeClass: typeof Node): void {
   }
   if (process.stdin.isTTY) {
     const command = `node ${process.getBuiltinModule("node:path").relative(".", process.argv[1])}`;
-    console.log(`This is a store node. Start it as a single server:\n  ${command} --port 4201`);
+    const launcher = process.env.LAB_ROOT ? "./lab run " : ""; // the Node on the PATH may be too old
+    console.log(`This is a store node. Start it as a single server:\n  ${launcher}${command} --port 4201`);
     console.log("Or run three with a dashboard, or check it in the simulator:");
     console.log(`  ./lab up store --core '${command}'\n  ./lab sim store --core '${command}' --seeds 0..19`);
     return;

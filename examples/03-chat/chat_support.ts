@@ -113,7 +113,8 @@ export class Node {
     if (typeof connection !== "number" || event?.room === undefined) {
       throw new TypeError(`send() takes a connection and one message, but got ${JSON.stringify([connection, event])}`);
     }
-    this.#emit("pushes", { sessions: [String(connection)], event: encode(event) });
+    const encoded = "type" in event && event.type === "presence" ? encode(event) : encodeMessage(event as Message);
+    this.#emit("pushes", { sessions: [String(connection)], event: encoded });
   }
 
   sendToPeer(node: number, message: PeerMessage): void {
@@ -127,7 +128,7 @@ export class Node {
   /** Starts appending a message to the disk. A crash can still lose it. */
   save(message: Message): void {
     const seq = String(++this.#lastWrite);
-    this.#emit("writes", { lane: "control", seq, kind: "log", covers: "0", records: [encode(message)] });
+    this.#emit("writes", { lane: "control", seq, kind: "log", covers: "0", records: [encodeMessage(message)] });
   }
 
   /** Runs `action` once everything saved so far is durable. Actions run in order. */
@@ -211,22 +212,61 @@ function callingLine(): string {
   return inStep.match(/\/((?!\w+_support\.)[\w.-]+\.ts:\d+):\d/)?.[1] ?? "";
 }
 
+/** What is sent or saved of each kind of object. A spread, such as { ...say }, may bring other fields along. */
+const FIELDS: Record<string, string[] | undefined> = {
+  Message: ["room", "number", "id", "from", "text", "at"],
+  Follow: ["room", "last", "people"],
+  join: ["type", "room", "name", "after", "log"],
+  leave: ["type", "room", "delete_room"],
+  say: ["type", "room", "id", "text", "seen"],
+  read: ["type", "room", "before"],
+  presence: ["type", "room", "people", "others"],
+  joined: ["type", "room", "first", "last", "log"],
+  left: ["type", "room"],
+  said: ["type", "room", "id", "number"],
+  page: ["type", "messages"],
+  refused: ["type", "room", "id", "reason"],
+  report: ["type", "rooms"],
+  forward: ["type", "question", "name", "command"],
+  answer: ["type", "question", "result"],
+  news: ["type", "room", "last", "messages"],
+};
+
+/** A failed check lists these fields, because an extra field may be a misspelled optional field. */
+function reportIgnored(kind: string, field: string): void {
+  process.getBuiltinModule("node:diagnostics_channel").channel("lab:ignored-field").publish(`${field} in ${kind}`);
+}
+
+function declared<Item extends object>(item: Item, kind: string): Item {
+  const kept = {} as Item;
+  for (const field in item) {
+    if (FIELDS[kind]?.includes(field) === false) reportIgnored(kind, field);
+    else kept[field] = item[field];
+  }
+  return kept;
+}
+
+const plainMessage = (message: Message): Message => declared(message, "Message");
+const encodeMessage = (message: Message): object => ({ type: "message", ...plainMessage(message) });
+
 /** Adds the fields that are required on the wire, but that only the C++ chat uses. */
-function encode(record: Message | Result | PeerMessage): object {
-  if (!("type" in record)) return { type: "message", ...record };
+function encode(given: Result | PeerMessage): object {
+  const record = declared(given, given.type);
   switch (record.type) {
+    case "page":
+      return { ...record, messages: record.messages?.map(plainMessage) };
     case "joined":
       return { ...record, log: 1 };
     case "presence":
       return { ...record, others: 0 };
     case "news":
-      return { ...record, log: 1, first: 1 };
+      return { ...record, messages: record.messages?.map(plainMessage), log: 1, first: 1 };
     case "report": {
-      const rooms = record.rooms.map((follow) => ({ ...follow, log: 1, presence: "0" }));
+      const rooms = record.rooms.map((follow) => ({ ...declared(follow, "Follow"), log: 1, presence: "0" }));
       return { ...record, rooms, incarnation: "0", count: "0" };
     }
     case "forward":
-      return { ...record, question: String(record.question) };
+      return { ...record, question: String(record.question), command: declared(record.command, record.command.type) };
     case "answer":
       return { ...record, question: String(record.question), result: encode(record.result) };
     default:

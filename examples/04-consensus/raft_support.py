@@ -24,6 +24,7 @@ class Command:
     """A client's write or read. Raft stores it in the log and never looks inside."""
 
     payload: Json
+    client: int = 0  # set only on the node where the client waits; never sent or saved
 
 
 NO_OP = Command({"type": "nothing"})
@@ -109,7 +110,8 @@ class Server(ABC):
         self._store = _KeyValueStore(config["machine"])
         self._now_us = 0
         self._timer_us: int | None = None
-        self._clients: dict[Command, tuple[int, Json]] = {}  # deadline and request, oldest first
+        self.__last_client = 0
+        self._clients: dict[int, tuple[int, Json]] = {}  # deadline and request, oldest first
         self._saved_log: list[Entry] = []
         self._records: list[Json] = []  # saved in this step
         self._output: list[tuple[str, Json, str]] = []  # sent in this step: its list in `ready`, the item, its place
@@ -170,8 +172,8 @@ class Server(ABC):
         """Runs a committed command on the state machine, and replies if its client waits at this node."""
         operation = command.payload.get("operation")
         answer = self._store.write(operation) if operation else None
-        if command in self._clients:
-            _, request = self._clients.pop(command)
+        if command.client in self._clients:
+            _, request = self._clients.pop(command.client)
             answer = answer or self._store.read(request["command"]["query"]["key"])
             self._reply(request, type="executed", answer=answer)
 
@@ -184,7 +186,7 @@ class Server(ABC):
             raise ValueError("save_log() starts at index 1 or later: the sentinel is not saved")
         same = 0  # these are not written again, because a whole log may not fit in one write
         for old, new in zip(self._saved_log[first:], entries, strict=False):
-            if old != new:
+            if old is not new and (old.term, old.command.payload) != (new.term, new.command.payload):
                 break
             same += 1
         self._saved_log[first:] = entries
@@ -262,10 +264,11 @@ class Server(ABC):
             self._reply(request, type="refused", reason="too_busy")
         else:
             # A read is a no-op in the log: committing it proves that this node was still the leader.
-            is_write = "operation" in asked
-            command = Command({"type": "change", "operation": asked["operation"]} if is_write else NO_OP.payload)
-            self._clients[command] = (self._now_us + 1000 * self._config["request_timeout_ms"], request)
-            if not self.on_client_request(command) and self._clients.pop(command, None) is not None:
+            payload = {"type": "change", "operation": asked["operation"]} if "operation" in asked else NO_OP.payload
+            self.__last_client += 1
+            command = Command(payload, self.__last_client)
+            self._clients[command.client] = (self._now_us + 1000 * self._config["request_timeout_ms"], request)
+            if not self.on_client_request(command) and self._clients.pop(command.client, None) is not None:
                 self._reply(request, type="refused", reason="no_leader")
 
     def _reply(self, request: Json, **result: object) -> None:
@@ -273,9 +276,9 @@ class Server(ABC):
         self._output.append(("replies", reply, _caller() if self.__places else ""))
 
     def _expire(self) -> None:
-        for command, (deadline, request) in list(self._clients.items()):
+        for client, (deadline, request) in list(self._clients.items()):
             if deadline <= self._now_us:
-                del self._clients[command]
+                del self._clients[client]
                 self._reply(request, type="unknown")
         if self._timer_us is not None and self._timer_us <= self._now_us:
             self._timer_us = None

@@ -4,7 +4,11 @@
 // the line protocol of src/reference/any-language.md.
 
 /** A client's write or read. Raft stores it in the log and never looks inside. */
-export type Command = { readonly type: "nothing" | "change"; readonly operation?: Operation };
+export type Command = {
+  readonly type: "nothing" | "change";
+  readonly operation?: Operation;
+  readonly client?: number; // set only on the node where the client waits; never sent or saved
+};
 export const NO_OP: Command = { type: "nothing" };
 
 export type Entry = { readonly term: number; readonly command: Command };
@@ -66,7 +70,8 @@ export abstract class Server {
   #store: KeyValueStore;
   #nowUs = 0;
   #timerUs = Infinity;
-  #clients = new Map<Command, { deadlineUs: number; request: Request }>(); // oldest first
+  #lastClient = 0;
+  #clients = new Map<number, { deadlineUs: number; request: Request }>(); // oldest first
   #savedLog: WireEntry[] = [];
   #records: DiskRecord[] = []; // saved in this step
   #output: Output[] = []; // sent in this step
@@ -130,10 +135,11 @@ export abstract class Server {
 
   /** Runs a committed command on the state machine, and replies if its client waits at this node. */
   apply(command: Command): void {
-    const written = command.operation && this.#store.write(command.operation);
-    const request = this.#clients.get(command)?.request;
+    const { operation, client = 0 } = command;
+    const written = operation && this.#store.write(operation);
+    const request = this.#clients.get(client)?.request;
     if (!request) return;
-    this.#clients.delete(command);
+    this.#clients.delete(client);
     const { query } = request.command;
     this.#reply(request, { type: "executed", answer: query ? this.#store.read(query.key) : written });
   }
@@ -148,7 +154,7 @@ export abstract class Server {
     const encoded = entries.map(encodeEntry);
     const old = this.#savedLog.splice(first, Infinity, ...encoded);
     let same = 0; // these are not written again, because a whole log may not fit in one write
-    while (old[same] && old[same].term === encoded[same]?.term && old[same].payload === encoded[same].payload) same++;
+    while (old[same] && encoded[same] && isSameEntry(old[same], encoded[same])) same++;
     this.#save({ type: "log_from", first: String(first + same), entries: encoded.slice(same) });
   }
 
@@ -227,10 +233,11 @@ export abstract class Server {
     } else if (this.#clients.size >= this.#config.max_waiting) {
       this.#reply(request, { type: "refused", reason: "too_busy" });
     } else {
+      const client = ++this.#lastClient;
       // A read is a no-op in the log: committing it proves that this node was still the leader.
-      const command: Command = operation ? { type: "change", operation } : { ...NO_OP };
-      this.#clients.set(command, { deadlineUs: this.#nowUs + 1000 * this.#config.request_timeout_ms, request });
-      if (!this.onClientRequest(command) && this.#clients.delete(command)) {
+      const command: Command = operation ? { type: "change", operation, client } : { ...NO_OP, client };
+      this.#clients.set(client, { deadlineUs: this.#nowUs + 1000 * this.#config.request_timeout_ms, request });
+      if (!this.onClientRequest(command) && this.#clients.delete(client)) {
         this.#reply(request, { type: "refused", reason: "no_leader" });
       }
     }
@@ -241,9 +248,9 @@ export abstract class Server {
   }
 
   #expire(): void {
-    for (const [command, { deadlineUs, request }] of this.#clients) {
+    for (const [client, { deadlineUs, request }] of this.#clients) {
       if (deadlineUs > this.#nowUs) break;
-      this.#clients.delete(command);
+      this.#clients.delete(client);
       this.#reply(request, { type: "unknown" });
     }
     if (this.#timerUs > this.#nowUs) return;
@@ -308,10 +315,35 @@ function callingLine(): string {
   return inStep.match(/\/((?!\w+_support\.)[\w.-]+\.ts:\d+):\d/)?.[1] ?? "";
 }
 
-const encodeEntry = ({ term, command }: Entry): WireEntry => ({ term: String(term), payload: command });
+const withoutClient = ({ client: _, ...command }: Command): Command => command;
+const encodeEntry = ({ term, command }: Entry): WireEntry => ({
+  term: String(term),
+  payload: command?.client ? withoutClient(command) : command,
+});
 const decodeEntry = ({ term, payload }: WireEntry): Entry => ({ term: Number(term), command: payload });
 
+function isSameEntry(one: WireEntry, other: WireEntry): boolean {
+  const [first, second] = [one.payload.operation, other.payload.operation];
+  return one.term === other.term && (first === second || JSON.stringify(first) === JSON.stringify(second));
+}
+
+/** What is sent of each type of message. A spread, such as { ...request }, may bring other fields along. */
+const FIELDS: Record<string, string[] | undefined> = {
+  RequestVote: ["type", "term", "lastLogIndex", "lastLogTerm"],
+  RequestVoteReply: ["type", "term", "voteGranted"],
+  RequestPreVote: ["type", "term", "lastLogIndex", "lastLogTerm"],
+  RequestPreVoteReply: ["type", "term", "askedTerm", "voteGranted"],
+  AppendEntries: ["type", "term", "prevLogIndex", "prevLogTerm", "entries", "leaderCommit"],
+  AppendEntriesReply: ["type", "term", "success", "matchIndex", "conflictIndex"],
+};
+
+/** A failed check lists these fields, because an extra field may be a misspelled optional field. */
+function reportIgnored(kind: string, field: string): void {
+  process.getBuiltinModule("node:diagnostics_channel").channel("lab:ignored-field").publish(`${field} in ${kind}`);
+}
+
 function encode(message: Message): WireMessage {
+  for (const field in message) if (FIELDS[message.type]?.includes(field) === false) reportIgnored(message.type, field);
   const term = String(message.term);
   switch (message.type) {
     case "RequestVote":
@@ -416,8 +448,9 @@ export function serve(NodeClass: NodeClass): void {
   }
   if (!IN_BROWSER && process.getBuiltinModule("node:tty").isatty(0)) {
     const command = `node ${process.getBuiltinModule("node:path").relative(".", process.argv[1])}`;
+    const launcher = process.env.LAB_ROOT ? "./lab run " : ""; // the Node on the PATH may be too old
     console.log("This is a Raft node. Start three, each in its own terminal, with --id 1, 2 and 3:");
-    console.log(`  ${command} --id 1 --peers 1=127.0.0.1:4411,2=127.0.0.1:4412,3=127.0.0.1:4413`);
+    console.log(`  ${launcher}${command} --id 1 --peers 1=127.0.0.1:4411,2=127.0.0.1:4412,3=127.0.0.1:4413`);
     console.log("In the course's folder, you can also run five with a dashboard, or check it in the simulator:");
     console.log(`  ./lab up consensus --core '${command}'\n  ./lab sim consensus --core '${command}' --seeds 0..19`);
     return;

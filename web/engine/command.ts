@@ -33,6 +33,8 @@ export interface Output {
   printed: string;
   /** An exception, a trap or an exceeded limit that ended the program, described for the reader. */
   crash?: string;
+  /** The first extra fields that a support file left out of the answer's messages. */
+  ignoredFields?: Set<string>;
 }
 
 export type Execute = (command: Command) => Promise<Output>;

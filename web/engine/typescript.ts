@@ -10,6 +10,7 @@ import type { Spawn } from "./wasi.ts";
 import { ENDLESS, Watchdog } from "./watchdog.ts";
 
 type Listener = (text: string) => void;
+type Callbacks = { listen: (listener: Listener) => void; print: Listener; log: Listener; onIgnoredField: Listener };
 type Module = (scope: object, fail: (error: unknown) => void) => void;
 
 const SUPPORT = /(_support|^calls|^lab)\.ts$/;
@@ -57,7 +58,7 @@ function format(value: unknown): string {
   }
 }
 
-function nodeGlobals(main: string, source: string, listen: (one: Listener) => void, print: Listener, log: Listener) {
+function nodeGlobals(main: string, source: string, { listen, print, log, onIgnoredField }: Callbacks) {
   const emitter = (wanted: string, ending: string) => ({
     on(event: string, listener: Listener) {
       if (event === wanted) listen((line) => listener(line + ending));
@@ -71,6 +72,7 @@ function nodeGlobals(main: string, source: string, listen: (one: Listener) => vo
     ["node:readline", { createInterface: () => emitter("line", "") }],
     ["node:util", { isDeepStrictEqual }],
     ["node:buffer", { Buffer }],
+    ["node:diagnostics_channel", { channel: () => ({ publish: onIgnoredField }) }],
   ]);
   const getBuiltinModule = (name: string): object => {
     const module = builtins.get(name);
@@ -100,22 +102,23 @@ export function typescript({ main, files }: Script): Spawn {
       throw describe(error, files);
     }
   };
-  return (log) => {
+  return (log, onIgnoredField = () => {}) => {
     const listeners: Listener[] = [];
     const printed: string[] = [];
-    const globals = nodeGlobals(
-      main,
-      files[main],
-      (listener) => listeners.push(listener),
-      (text) => printed.push(text),
+    const globals = nodeGlobals(main, files[main], {
+      listen: (listener) => listeners.push(listener),
+      print: (text) => printed.push(text),
       log,
-    );
+      onIgnoredField,
+    });
     // Only a file that reads the line protocol may write it, as with tools/exercise/preload/preload.cjs.
     const printing = { ...globals, process: { ...globals.process, stdout: globals.process.stderr } };
     const globalsOf = (name: string) => (SUPPORT.test(name) || files[name].includes(".stdin") ? globals : printing);
     const loaded = new Map<string, object>();
     const require = (path: string): object => {
       const name = path.replace(/^\.\//, "");
+      const whole = name.replace(/(\.js)?$/, ".ts");
+      if (Object.hasOwn(files, whole)) throw new Error(`An import needs the whole name of a file: "./${whole}".`);
       if (!Object.hasOwn(files, name)) return globals.process.getBuiltinModule(path);
       const exports = loaded.get(name) ?? {};
       if (loaded.has(name)) return exports;

@@ -10,7 +10,7 @@ export interface Process {
 }
 
 /** Starts a script with fresh module-level variables. `log` is its standard error. */
-export type Spawn = (log: (text: string) => void) => Process;
+export type Spawn = (log: (text: string) => void, onIgnoredField?: (field: string) => void) => Process;
 
 /** What the reader's code has printed during its current step; undefined between steps. */
 interface Prints {
@@ -19,6 +19,7 @@ interface Prints {
 
 const MAX_STDOUT = 24 << 20; // about 150,000 events
 const MAX_STDERR = 8000;
+const MAX_IGNORED_FIELDS = 20;
 const CRASHED = 134;
 const ASSERTION = /^.*?(?:assertion .* failed|requirement failed): (.*)\s*$(?![\s\S])/m;
 const BAD_ADDRESS = /^(memory access|index) out of bounds|^out of bounds memory access/i; // browsers differ
@@ -122,12 +123,16 @@ export function runWasi(module: WebAssembly.Module, command: Command, spawn?: Sp
     memory.setUint32(size, encoder.encode(wasi.args.join(" ")).length + 1, true);
     return 0;
   };
+  const onIgnoredField = (field: string) => {
+    output.ignoredFields ??= new Set();
+    if (output.ignoredFields.size < MAX_IGNORED_FIELDS) output.ignoredFields.add(field);
+  };
   const start = () => {
     if (!spawn) throw new Error("--core needs a script.");
     return spawn((text) => {
       if (prints.text === undefined) output.printed = (output.printed + text).slice(-MAX_STDERR);
       log(text);
-    });
+    }, onIgnoredField);
   };
   const { imports, running } = processImports(() => wasi.inst.exports.memory.buffer, start, alive, prints);
   const { exports } = new WebAssembly.Instance(module, { wasi_snapshot_preview1: wasi.wasiImport, env: imports });

@@ -1,7 +1,7 @@
 // ANCHOR: all
 // A producer in TypeScript: enqueues tasks one at a time.
 //
-//   node producer.ts [--server HOST:PORT] [--queue NAME] [--count N] [--rate PER_SECOND]
+//   ./lab run node examples/01-queue/producer.ts [--server HOST:PORT] [--queue NAME] [--count N] [--rate PER_SECOND]
 import { randomUUID } from "node:crypto";
 import { ask, notABroker, pause, readFlags, stopping } from "./client.ts";
 

@@ -1,7 +1,7 @@
 // ANCHOR: all
 // A worker in TypeScript: leases tasks from a queue, one at a time, processes them and acks.
 //
-//   node worker.ts [--server HOST:PORT] [--queue NAME] [--name NAME] [--work-ms N]
+//   ./lab run node examples/01-queue/worker.ts [--server HOST:PORT] [--queue NAME] [--name NAME] [--work-ms N]
 //                  [--visibility-ms N]
 import { ask, notABroker, pause, readFlags, stopping } from "./client.ts";
 

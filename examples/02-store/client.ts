@@ -1,9 +1,9 @@
 // A client for the store. Any node will do, because nodes forward writes to the leader. Needs Node 22.18,
 // which runs TypeScript directly.
 //
-//   node client.ts put albums/alps lake.jpg
-//   node client.ts get albums/alps
-//   node client.ts get albums/alps --level one
+//   ./lab run node examples/02-store/client.ts put albums/alps lake.jpg
+//   ./lab run node examples/02-store/client.ts get albums/alps
+//   ./lab run node examples/02-store/client.ts get albums/alps --level one
 import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
 

@@ -8,7 +8,7 @@ import type { Entry, Position, Version } from "./messages.ts";
 import { banned, bytesOf, canFollow, compare, fingerprintOf, linesOf, never, sizeOf, unseen } from "./messages.ts";
 
 const HELP = `One node of the store, in TypeScript. Start three, each in its own terminal, with --id 1, 2 and 3:
-  node examples/02-store/node.ts --id 1 --peers 1=127.0.0.1:4211,2=127.0.0.1:4212,3=127.0.0.1:4213
+  ./lab run node examples/02-store/node.ts --id 1 --peers 1=127.0.0.1:4211,2=127.0.0.1:4212,3=127.0.0.1:4213
 Or run three with a dashboard, or check it in the simulator:
   ./lab up store --core 'node examples/02-store/node.ts'
   ./lab sim store --core 'node examples/02-store/node.ts' --seeds 0..19`;

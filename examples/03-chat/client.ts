@@ -1,6 +1,6 @@
 // A terminal chat client. Node 22.18 or newer runs it without a build step.
 //
-//   node examples/03-chat/client.ts --name Ann --room alps --server 127.0.0.1:4301
+//   ./lab run node examples/03-chat/client.ts --name Ann --room alps --server 127.0.0.1:4301
 //
 // Each input line is a message. The client retries it with the same ID until a server acknowledges
 // it, so it is stored once. After a disconnect, the client rejoins with the number of the last
@@ -278,7 +278,7 @@ async function* inputLines(): AsyncGenerator<Buffer> {
   if (rest) yield Buffer.from(rest, "latin1");
 }
 
-const USAGE = `node client.ts --name NAME [--room darkroom] [--server HOST:PORT]... [--timeout-s 30]
+const USAGE = `./lab run node examples/03-chat/client.ts --name NAME [--room darkroom] [--server HOST:PORT]... [--timeout-s 30]
 
 Send each input line to a chat room, and print the room's messages. Repeat --server for failover.
 --timeout-s is how long to retry after input ends.

@@ -1,6 +1,6 @@
 // A chat server in one file, with Node's own modules alone: rooms, numbers, and who is there.
 //
-//   node examples/03-chat/server.ts --port 4310      then open http://127.0.0.1:4310 twice
+//   ./lab run node examples/03-chat/server.ts --port 4310      then open http://127.0.0.1:4310 twice
 //   ./lab sim chat --core 'node examples/03-chat/server.ts' --seeds 0..99
 //
 // The class Chat decides, and touches nothing outside itself: it is stages/3-history in TypeScript.
@@ -548,7 +548,7 @@ function pageFile(path: string): Reply {
   return { status: 200, headers, body: fs.readFileSync(file, "utf8") };
 }
 
-const USAGE = `node server.ts [--port 4310] [--host 127.0.0.1] [--file FILE] [--restored]
+const USAGE = `./lab run node examples/03-chat/server.ts [--port 4310] [--host 127.0.0.1] [--file FILE] [--restored]
 
 A chat server with rooms, ordered history and presence. It stores messages in FILE, or else in memory
 only. Use --restored once after restoring FILE from a backup. With no flags and piped input, it runs

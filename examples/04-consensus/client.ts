@@ -1,9 +1,9 @@
 // A client for the Raft cluster. It can use any node, because followers forward requests to the
 // leader. It needs Node 22.18 or later, which runs TypeScript directly.
 //
-//   node client.ts put greeting hello
-//   node client.ts append greeting ', world'
-//   node client.ts get greeting
+//   ./lab run node examples/04-consensus/client.ts put greeting hello
+//   ./lab run node examples/04-consensus/client.ts append greeting ', world'
+//   ./lab run node examples/04-consensus/client.ts get greeting
 //
 // Exit status: 0 done, 1 not done or no such key, 2 bad arguments, 3 outcome unknown.
 import { setTimeout as sleep } from "node:timers/promises";

@@ -114,6 +114,16 @@ test('a saved queue.cpp that defines digest() gets a header that declares it', T
   await editor.getByText('std::uint64_t digest() const;').waitFor();
 });
 
+test("a failure names the language's mistakes, and an enum passes with a warning", TIMEOUT, async (context) => {
+  const page = await inChromium(context);
+  const { check, solution } = await openEditor(site, tabOf(page), 'hand-out', 'typescript');
+  const report = await check(edited(solution, 'task: id,', 'id, timer: setTimeout(() => {}),\n/* await */'));
+  assert.match(report, /outside the host\s+queue\.ts:\d+: .*setTimeout.*\nYour code .* now\(\)/);
+  assert.match(report, /id in LeasedTask, timer in LeasedTask\s+TypeScript found a mistake.*this field is missing/s);
+  assert.match(await check(edited(solution, 'class Queue', 'enum State { Pending }\n$&')), /^Passed/);
+  assert.match(await page.locator('.ex-warning > div').innerText(), /will not run it\s+queue\.ts:\d+\s*: enum State/);
+});
+
 // One exercise for each way of linking an answer.
 for (const { name } of new Map(EXERCISES.map((one) => [one.binding + one.links, one]).reverse()).values()) {
   test(`the C++ starter of ${name} builds, and fails its tests`, TIMEOUT, async (context) => {

@@ -51,6 +51,15 @@ class Debug(AnswerTest):
                 self.expect(leave, leave)
                 self.assertEqual(self.debugger.wait(), 0)
 
+    def test_it_stops_in_an_answer_that_plain_node_rejects(self):
+        self.answer("hand-out", "typescript", ("class Queue", "enum State { Pending = 4242 }\nclass Queue"),
+                    ("    return { type", "    void State;\n    return { type"))
+        self.start("hand-out", "--seed", "0")
+        self.expect(r"break in .*queue\.ts:\d+.*debug> ")
+        self.expect("4243", "exec State.Pending + 1")
+        self.expect(".exit", ".exit")
+        self.assertEqual(self.debugger.wait(), 0)
+
     def test_it_stops_in_one_node_of_the_shrunk_run(self):
         self.answer("spread-tags", "python", solved=False)
         self.start("spread-tags", "--node", "2")

@@ -104,7 +104,8 @@ class Habits(AnswerTest):
         (file.parent / "half.cpp").write_text("int half(int number) { return number / 2; }\n")
         shutil.copy(file, file.parent / "ballots_old.cpp")
         self.check("two-answers", 0)
-        file = self.answer("two-answers", "typescript", ("export", 'import { two } from "./helper";\nexport'))
+        file = self.answer("two-answers", "typescript", ("export", 'import { two } from "./helper";\nexport'),
+                           ("nodes / 2", "nodes / two"))
         (file.parent / "helper.ts").write_text("export const two = 2;\n")
         self.assertIn('"./helper.ts"', self.check("two-answers", 1))
 

@@ -85,6 +85,8 @@ class OnDebian:
                 solution = box.run("./lab exercise solution two-answers")
                 subprocess.run(["patch", "-s", "-p1"], input=solution, text=True, cwd=box.course, check=True)
                 box.run("./lab exercise check two-answers")
+        box.run("echo 'enum Role { Leader }' >>my/two-answers/ballots.ts")
+        self.assertIn("plain `node` will not run it", box.run("./lab exercise check two-answers"))
         box.run("./lab up queue --mine retry --detach && ./lab down")
         box.run("./lab replay queue --seed 1 --until 1s --open && test -s .lab/replay.html")
         box.run("./lab maelstrom test -w echo --time-limit 1 --bin tests/maelstrom/nodes/glomers.py && "

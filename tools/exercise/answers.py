@@ -4,6 +4,7 @@ import hashlib
 import re
 import shlex
 from dataclasses import dataclass
+from functools import cached_property
 from pathlib import Path
 
 import commands
@@ -87,13 +88,24 @@ class Answer:
     def uses_support(self) -> bool:
         return any(file.name in self.exercise.support for file in self.files)
 
+    @cached_property
+    def node_load_error(self) -> str:
+        """Why plain `node` rejects this TypeScript answer. Empty for any other answer."""
+        is_typescript = self.exercise.language == "typescript"
+        return interpreters.node_load_error(self.folder / self.exercise.main) if is_typescript else ""
+
+    @property
+    def node_flags(self) -> list[str]:
+        return interpreters.WITH_SUCRASE if self.node_load_error else []
+
     @property
     def core(self) -> str:
         """The shell command that runs it as a process."""
         if self.is_compiled:
             return shlex.join(["exec", str(self.executable(self.program)), "core"])
         is_core = bool(self.exercise.node) or self.exercise.is_workload
-        return interpreters.command(self.folder / self.exercise.main, self.uses_support, is_core, self.stray_modules)
+        return interpreters.command(self.folder / self.exercise.main, self.uses_support, is_core, self.stray_modules,
+                                    self.node_flags)
 
     def command(self) -> list[str]:
         core = [] if self.is_compiled else ["--core", self.core]

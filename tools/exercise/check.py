@@ -17,6 +17,7 @@ import commands
 import crashes
 import editors
 import mine
+import mistakes
 import progress
 import sources
 from answers import Answer
@@ -79,7 +80,8 @@ def check(exercise: Exercise, seeds: range | None = None, results: Results | Non
     """`seeds` replaces the exercise's own, and `extra_seeds` run after them."""
     results = results or Results()
     try:
-        status = try_answer(exercise, seeds, extra_seeds, results)
+        with mistakes.recording_ignored_fields():
+            status = try_answer(exercise, seeds, extra_seeds, results)
     except crashes.Stalled as stall:
         results.obstacle = str(stall)
         print(f"\nThe check gave up: {stall}.\nYour progress is unchanged. Run the check again.\n\nNO VERDICT")
@@ -145,6 +147,7 @@ def prepare(answer: Answer, results: Results) -> int:
         print(f"It does not build:\n\n{error}")
         return mine.DOES_NOT_BUILD
     built.print_warnings(sys.stdout)
+    mistakes.warn_of_plain_node(answer, sys.stdout)
     results.has_compiler_warnings = bool(built.warnings)
     return 0
 
@@ -166,6 +169,8 @@ def try_answer(exercise: Exercise, seeds: range | None, extra_seeds: range | Non
             extra = run_seeds(answer, True, extra_seeds)
             verdict = replace(extra, seeds=verdict.seeds + extra.seeds)
     results.verdict = verdict
+    if tests.good and (verdict.crashed or verdict.broken()):
+        mistakes.explain_failure(answer)
     if verdict.crashed:
         tell_crash(verdict, answer, results)
         return NOT_KEPT
@@ -217,6 +222,8 @@ def unreadable(answer: Answer) -> str:
 
 def try_tests(command: list[str], answer: Answer, title: str, results: Results) -> build.Tests:
     tests = build.with_place(build.run_tests(command), command)
+    if not tests.good:
+        mistakes.explain_failure(answer)
     stack = ""
     if tests.crashed or "C++ exception" in tests.first:
         stack = crashes.native_stack([*command, "--gtest_catch_exceptions=0"]) if answer.is_compiled else tests.errors

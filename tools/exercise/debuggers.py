@@ -46,7 +46,8 @@ def pdb(answer: Answer, inputs: Path, stops: list[Stop]) -> Session:
 
 
 def node_inspector(answer: Answer, inputs: Path, stops: list[Stop]) -> Session:
-    preload, main = ["--require", str(SCRIPTS / "replay.cjs")], str(answer.folder / answer.exercise.main)
+    preload = ["--require", str(SCRIPTS / "replay.cjs"), *answer.node_flags]
+    main = str(answer.folder / answer.exercise.main)
     with socket.create_server(("127.0.0.1", 0)) as unused:
         port = unused.getsockname()[1]
     return Session(

@@ -3,6 +3,7 @@
 from pathlib import Path
 
 import sources
+import waiting
 from exercises import Exercise, read_exercises, sandbox, stages_of_workload
 from stages import LANGUAGES, ROOT, Table
 from workloads import read_workloads
@@ -43,6 +44,7 @@ def version_of(exercise: Exercise) -> Table:
         "main": exercise.main,
         "support": exercise.support,
         "nondeterministic": sources.pattern_for_page(Path(exercise.main).suffix),
+        "waiting": waiting.rule_for(exercise)._asdict(),
         "steps": [step_of(step) for step in exercise.all_steps()],
     }
 

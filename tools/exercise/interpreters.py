@@ -12,6 +12,9 @@ from stages import ROOT
 
 PRELOAD = Path(__file__).resolve().parent / "preload"
 OLDEST_PYTHON = (3, 11)
+# A simulated crash starts a new interpreter, which takes half as long with a cache. Colors would hide a stack's lines.
+NODE_ENVIRONMENT = [f"NODE_COMPILE_CACHE={ROOT / '.lab' / 'node-cache'}", "FORCE_COLOR=0"]
+WITH_SUCRASE = ["--require", str(PRELOAD / "sucrase.cjs")]
 
 
 @functools.cache
@@ -34,6 +37,15 @@ def has_typescript() -> bool:
     return subprocess.run(probe, shell=True, capture_output=True, check=False).returncode == 0
 
 
+def node_load_error(main: Path, flags: Sequence[str] = ()) -> str:
+    """Why Node cannot load this file and its imports; empty if it can. None of their code runs, because Node links all
+    modules first, and the first module that it then runs exits."""
+    probe = f'import "data:text/javascript,process.exit()"; import "{main.absolute().as_uri()}";'
+    done = subprocess.run(["env", *NODE_ENVIRONMENT, "node", *flags, "--input-type=module", "-e", probe],
+                          capture_output=True, text=True, errors="replace", check=False)
+    return done.stderr if done.returncode else ""
+
+
 def python_environment(is_core: bool, stray_modules: Sequence[Path]) -> list[str]:
     path = os.pathsep.join(filter(None, [str(PRELOAD), os.environ.get("PYTHONPATH")]))
     environment = [f"PYTHONPATH={path}", "PYTHONUNBUFFERED=1", "PYTHON_COLORS=0"]  # crashes.py reads tracebacks
@@ -42,14 +54,14 @@ def python_environment(is_core: bool, stray_modules: Sequence[Path]) -> list[str
     return environment
 
 
-def command(main: Path, uses_support: bool, is_core: bool, stray_modules: Sequence[Path] = ()) -> str:
+def command(main: Path, uses_support: bool, is_core: bool, stray_modules: Sequence[Path],
+            node_flags: Sequence[str]) -> str:
     """An answer that uses no support file speaks the line protocol itself, so its output is left alone."""
     environment = ["LAB_ROUTE_PRINTS=1"] if uses_support else []
     if main.suffix == ".py":
         environment += python_environment(is_core, stray_modules)
         program = [python()]
     else:
-        # A simulated crash starts a new interpreter, which takes half as long with a cache.
-        environment += [f"NODE_COMPILE_CACHE={ROOT / '.lab' / 'node-cache'}"]
-        program = ["node", "--trace-sigint", "--require", str(PRELOAD / "preload.cjs")]
+        environment += NODE_ENVIRONMENT
+        program = ["node", "--trace-sigint", "--require", str(PRELOAD / "preload.cjs"), *node_flags]
     return shlex.join(["exec", "env", *environment, *program, str(main)])

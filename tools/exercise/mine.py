@@ -6,6 +6,7 @@ from pathlib import Path
 
 import build
 import commands
+import mistakes
 import stages
 from answers import BUILD, Answer, with_restarts
 from exercises import Exercise, read_exercises
@@ -39,6 +40,7 @@ def make(exercise: Exercise | None, name: str, program: str, file: Path, system:
         print(f"my/{name} does not build:\n\n{built.error}", file=sys.stderr)
         return DOES_NOT_BUILD
     built.print_warnings(sys.stderr)
+    mistakes.warn_of_plain_node(answer, sys.stderr)
     simulator = [*answer.simulator(), "--promises", str(len(exercise.solution.keeps))] if exercise else answer.command()
     words = {"sim": with_restarts(simulator), "broker": [str(BUILD / node), "--core", answer.core],
              "core": [answer.core]}

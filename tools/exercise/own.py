@@ -14,6 +14,7 @@ import commands
 import crashes
 import editors
 import mine
+import mistakes
 from answers import BUILD, Answer
 from command_line import language_named
 from exercises import Exercise, main_of, read_exercises, sandbox, stages_of_workload
@@ -106,6 +107,8 @@ def run(command: list[str], answer: Answer) -> int:
         settings = [word for at, word in enumerate(command) if "--set" in command[at - 1 : at + 1]]
         stack = crashes.native_stack([*answer.command(), *settings, "replay", "--seed", failure[1]])
         print(*crashes.last_prints(stack), *crashes.places(stack, answer.folder), sep="\n")
+    if replay and "--stage" not in command:
+        mistakes.explain_failure(answer)
     if replay and "--first" in command:
         print("\nEach seed is one run, with its own requests and faults. "
               "The simulator stopped at the first that failed,\n"
@@ -142,6 +145,7 @@ def simulate(what: str, workload: str, words: list[str]) -> int:
         print(f"{commands.shown(answer.folder)} does not build:\n\n{error}", file=sys.stderr)
         return mine.DOES_NOT_BUILD
     built.print_warnings(sys.stderr)
+    mistakes.warn_of_plain_node(answer, sys.stderr)
     keeps = answer.exercise.solution.keeps
     prefix = ["--stage", flags.stage] if flags.stage else ["--promises", str(len(keeps))] if keeps else []
     return run([*answer.simulator(), *prefix, *rest], answer)
@@ -153,6 +157,7 @@ def write_core(workload: str, name: str, file: str) -> int:
     if error := check.unreadable(answer) or build.build([answer] if answer.is_compiled else []).error:
         print(f"{commands.shown(answer.folder)} does not build:\n\n{error}", file=sys.stderr)
         return mine.DOES_NOT_BUILD
+    mistakes.warn_of_plain_node(answer, sys.stderr)
     command = shlex.join(["exec", *answer.command(), "core"]) if answer.is_compiled else answer.core
     Path(file).write_text(f"{command}\n")
     return 0

@@ -1,5 +1,5 @@
 # What comes from outside Debian, under .lab/ and node_modules/: mdBook and Node as Python wheels
-# from a hash-locked list, Mermaid (and for the tests what they need) from package-lock.json.
+# from a hash-locked list, Mermaid, Sucrase and TypeScript (and for the tests what they need) from package-lock.json.
 # shellcheck shell=bash
 
 checksum() { cat "$@" | cksum | tr -d ' '; }
@@ -164,7 +164,7 @@ fetch_npm() { # fetch_npm readers|tests
   rm -f "$LAB_HOME/stamp/npm"
   local omit=()
   [ "$1" = readers ] && omit=(--omit=dev)
-  step "Fetching Mermaid from npm" npm_ci ${omit[@]+"${omit[@]}"} ||
+  step "Fetching Mermaid and TypeScript from npm" npm_ci ${omit[@]+"${omit[@]}"} ||
     fail "the npm packages could not be fetched." \
       "They come from npm once; the network is needed for it." \
       "Check the network, then run the command again."

@@ -7,6 +7,7 @@ import { check, explainSeed, type Failure, replaySeed, type Runner } from "./che
 import { button, element } from "./dom.ts";
 import { type Exercise, hasCluster, isWorkload, LANGUAGES, type Language, SANDBOX, type Task } from "./exercise.ts";
 import { fullWindowButton, revealResults, setBeside } from "./full_window.ts";
+import { ignoredFields, rejectedByNode, typeErrors, waitingLines } from "./mistakes.ts";
 import { inWordsOf, recordingOf } from "./replay.ts";
 import { Report } from "./report.ts";
 import { MAY_EXPIRE } from "./storage.ts";
@@ -23,7 +24,6 @@ const EXPIRY =
   'This browser may delete your work after seven days away. Before a break, use "Export my work" on the front page.';
 const NOT_CHECKED = "Your code was not checked, and it is unchanged.";
 const PLUMBING = /^(driver|calls)\./; // support files that a reader has no use for
-const LISTED_TYPE_ERRORS = 5;
 const WORKERS = Math.min(navigator.hardwareConcurrency, 4); // each has its own interpreter
 
 /** The book's choices: see theme/settings.js. */
@@ -382,21 +382,31 @@ export class Editor {
   }
 
   /** A misspelled name often explains a failure better than the test does. */
-  async #showTypeErrors(signal: AbortSignal): Promise<void> {
-    const errors = await this.#workspace.typeErrors();
-    if (errors.length === 0 || signal.aborted) return;
-    const title = `TypeScript found ${errors.length === 1 ? "a mistake" : `${errors.length} mistakes`}`;
-    this.#report.showWarning({ title, details: errors.slice(0, LISTED_TYPE_ERRORS).join("\n") }, this.#workspace);
+  #showMistakes(hasFailed: boolean, ignored: Set<string>): Promise<void> {
+    const { files } = this.#workspace;
+    const known = hasFailed ? [...waitingLines(this.#task.version, files), ...ignoredFields(ignored)] : [];
+    for (const warning of known) this.#report.showWarning(warning, this.#workspace);
+    const fromCompiler = this.#workspace
+      .problems()
+      .then((problems) => [...(hasFailed ? typeErrors(problems, files) : []), ...rejectedByNode(problems, files)]);
+    return this.#report.showLateWarnings(fromCompiler, this.#workspace);
   }
 
   #runCheck(): Promise<void> {
     const task = this.#task;
     const { files } = this.#workspace;
     return this.#withCore(async (core, signal) => {
-      let typeErrors: Promise<void> | undefined;
+      const runner = this.#runner(signal);
+      const ignored = new Set<string>();
+      let mistakes: Promise<void> | undefined;
       let evidence = "";
       const hasPassed = await check(task, core, {
-        ...this.#runner(signal),
+        ...runner,
+        execute: async (command, worker) => {
+          const output = await runner.execute(command, worker);
+          for (const field of output.ignoredFields ?? []) ignored.add(field);
+          return output;
+        },
         workers: WORKERS,
         prepare: (worker) => prepare(core, worker),
         printed: (text) => this.#report.showPrinted(text),
@@ -406,17 +416,18 @@ export class Editor {
           evidence = `${runs.toLocaleString("en")} simulated runs${warning}. ${tried}`.trimEnd();
         },
         failed: (failures) => {
-          typeErrors ??= this.#showTypeErrors(signal);
+          mistakes ??= this.#showMistakes(true, ignored);
           this.#showFailures(failures);
         },
       });
-      await typeErrors;
+      await mistakes;
       signal.throwIfAborted();
       if (!hasPassed) return this.#report.announceFailure();
       this.#report.setStatus(
         "passed",
         `Passed ${task.step.test_filter && "all tests and "}${evidence} ${followable(task.step.done)}`,
       );
+      void this.#showMistakes(false, ignored); // a pass does not wait for the type checker
       this.#report.showRemark(noteOnSanitizers(task));
       setBeside(this.#side, false);
       revealResults(this.#results);

@@ -33,6 +33,8 @@ export interface Version {
   headers?: Files;
   /** A regular expression for a line that seems to use a real clock or unseeded random numbers. */
   nondeterministic: string;
+  /** How to find a line that waits outside the host: see tools/exercise/waiting.py. */
+  waiting: { pattern: string; not_code: string; advice: string };
   steps: Step[];
 }
 

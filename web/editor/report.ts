@@ -140,6 +140,12 @@ export class Report {
     this.#warning.append(described(warning, workspace));
   }
 
+  /** Shows nothing if the report is cleared before the warnings are known. */
+  async showLateWarnings(warnings: Promise<Failure[]>, workspace: Workspace): Promise<void> {
+    const placeholder = this.#warning.appendChild(new Text());
+    placeholder.replaceWith(...(await warnings).map((warning) => described(warning, workspace)));
+  }
+
   showRemark(text: string): void {
     if (text) this.#explanation.append(element("p", {}, text));
   }

@@ -9,6 +9,7 @@ import { EditorView, keymap } from "@codemirror/view";
 import { classHighlighter } from "@lezer/highlight";
 import { basicSetup } from "codemirror";
 import type { Files } from "../engine/command.ts";
+import type { Problem } from "./assist/assistant.ts";
 import { assistance, assistantOf } from "./assist/index.ts";
 import { button, element } from "./dom.ts";
 import type { Step } from "./exercise.ts";
@@ -140,13 +141,11 @@ export class Workspace {
     return { ...this.#project.headers, ...this.#project.support, ...this.files };
   }
 
-  /** One line for each, beginning with FILE:LINE. Only TypeScript has them. */
-  async typeErrors(): Promise<string[]> {
+  /** What the type checker finds in the reader's files. Only TypeScript has a type checker. */
+  async problems(): Promise<Problem[]> {
     const files = this.#allFiles;
     const found = Object.keys(this.files).map((file) => assistantOf(file).problems({ files, file, at: 0 }));
-    return (await Promise.all(found)).flat().map(({ file, from, message }) => {
-      return `${file}:${files[file].slice(0, from).split("\n").length}: ${message}`;
-    });
+    return (await Promise.all(found)).flat();
   }
 
   /** Keeps the given text of each file among its backups. */

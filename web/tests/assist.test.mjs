@@ -71,6 +71,12 @@ test('a name from another language is a type error', async () => {
   assert.match(problem.message, /vote_granted.*Did you mean 'voteGranted'/);
 });
 
+test('what plain Node rejects is only a warning, and a missing annotation is no problem', async () => {
+  const typed = 'enum Role { Leader } class Box { constructor(readonly id: number) {} } const same = (one) => one;';
+  const problems = await typescript.problems(placeOf('raft', 'typescript', 'onTimeout(', typed));
+  assert.deepEqual(problems.map(({ severity }) => severity), ['warning', 'warning']);
+});
+
 test('no starter or solution in TypeScript has a type error', async () => {
   const found = [];
   for (const { name, languages } of EXERCISES) {

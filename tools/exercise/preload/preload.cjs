@@ -19,3 +19,13 @@ function stdout() {
 const original = Object.getOwnPropertyDescriptor(process, "stdout");
 if (process.env.LAB_ROUTE_PRINTS) Object.defineProperty(process, "stdout", { get: stdout });
 process.on("uncaughtExceptionMonitor", () => process.stderr.write("\nstack trace:\n"));
+
+// A support file reports each extra field that it leaves out of a message, and mistakes.py reads the list.
+const MAX_IGNORED_FIELDS = 20;
+const ignoredFields = new Set();
+require("node:diagnostics_channel").subscribe("lab:ignored-field", (field) => {
+  const list = process.env.LAB_IGNORED_FIELDS;
+  if (!list || ignoredFields.has(field) || ignoredFields.size === MAX_IGNORED_FIELDS) return;
+  ignoredFields.add(field);
+  require("node:fs").appendFileSync(list, `${field}\n`);
+});

@@ -23,6 +23,8 @@ export interface Problem {
   from: number;
   to: number;
   message: string;
+  /** A warning is for code that the checks accept, but that plain `node` does not run. */
+  severity: "error" | "warning";
 }
 
 export interface Assistant {

@@ -107,7 +107,7 @@ export function assistance(file: string, files: () => Files): Extension {
       async ({ state }) => {
         const stray = typographyIn(syntaxTree(state), `${state.doc}`);
         const problems = stray.length > 0 || !isInUse ? stray : await assistant.problems(placeIn(state, 0));
-        return problems.map((problem) => ({ ...problem, severity: "error" }));
+        return problems.map((problem) => ({ severity: "error", ...problem }));
       },
       { needsRefresh: ({ focusChanged }) => focusChanged },
     ),

@@ -1,27 +1,29 @@
 // Completion, signatures and type errors for TypeScript, from the compiler's language service.
 import ts from "typescript";
+import diagnostics from "../../../tools/exercise/editor/diagnostics.json" with { type: "json" };
+import tsconfig from "../../../tools/exercise/editor/tsconfig.json" with { type: "json" };
 import type { Files } from "../../engine/command.ts";
-import type { Assistant, Place } from "./assistant.ts";
+import type { Assistant, Place, Problem } from "./assistant.ts";
 
 const DESCRIBED = 60; // in a longer list, looking up every signature would delay the list
-const OPTIONS: ts.CompilerOptions = {
-  target: ts.ScriptTarget.ES2024,
-  module: ts.ModuleKind.Preserve,
-  moduleDetection: ts.ModuleDetectionKind.Force,
-  allowImportingTsExtensions: true,
-  noEmit: true,
-  strict: true,
-  noImplicitAny: false,
-  types: [],
-};
+// The page downloads only the default library, without the large declarations of the DOM.
+const OPTIONS = ts.convertCompilerOptionsFromJson({ ...tsconfig.compilerOptions, lib: undefined }, "/").options;
 // The part of Node that engine/typescript.ts provides.
 const NODE = `
   declare const console: Record<"log" | "error" | "warn" | "info" | "debug", (...values: unknown[]) => void>;
   declare const process: any, Buffer: any, TextEncoder: any, TextDecoder: any, performance: any;
+  declare const setTimeout: any, setInterval: any, clearTimeout: any, clearInterval: any;
   declare function structuredClone<T>(value: T): T;
   type Buffer = any;
   interface ImportMeta { main?: boolean }
   declare module "node:*";`;
+
+function problemOf({ code, start = 0, length = 0, messageText }: ts.Diagnostic, file: string): Problem {
+  const range = { file, from: start, to: start + length };
+  return diagnostics.plain_node_codes.includes(code)
+    ? { ...range, severity: "warning", message: diagnostics.plain_node_remedy }
+    : { ...range, severity: "error", message: ts.flattenDiagnosticMessageText(messageText, "\n") };
+}
 
 /** `library` declares JavaScript's built-in objects. */
 export function typescriptAssistant(library: Files): Assistant {
@@ -63,12 +65,9 @@ export function typescriptAssistant(library: Files): Assistant {
     async problems(place) {
       const path = open(place);
       const syntax = service.getSyntacticDiagnostics(path);
-      return (syntax.length > 0 ? syntax : service.getSemanticDiagnostics(path)).map((found) => ({
-        file: place.file,
-        from: found.start ?? 0,
-        to: (found.start ?? 0) + (found.length ?? 0),
-        message: ts.flattenDiagnosticMessageText(found.messageText, "\n"),
-      }));
+      return (syntax.length > 0 ? syntax : service.getSemanticDiagnostics(path))
+        .map((found) => problemOf(found, place.file))
+        .filter(({ message }) => !message.match(diagnostics.missing_annotation));
     },
   };
 }

@@ -33,6 +33,7 @@ function(lab_module system namespace shipped file class)
   file(GLOB variants variants/${system})
   set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${stages} variants ${variants})
   file(GLOB sources ${stages}/*/${file}.cpp)
+  list(FILTER sources EXCLUDE REGEX "/stages/4-quorum/")  # the playgrounds show quorums with `full`
   foreach(source IN LISTS sources)
     cmake_path(GET source PARENT_PATH folder)
     cmake_path(GET folder FILENAME stage)

@@ -23,7 +23,9 @@ const raft = (plan, more) => run({ system: 'consensus', stage: '3-disk', plan, .
 
 for (const system of systems().filter(isChosen)) {
   test(`${system}: every stage has the hash of ./lab replay`, async () => {
-    const stages = globSync(`examples/*-${system}/stages/*/*.cpp`).map((path) => parse(path).dir);
+    const stages = globSync(`examples/*-${system}/stages/*/*.cpp`)
+      .map((path) => parse(path).dir)
+      .filter((folder) => !folder.endsWith('/4-quorum')); // not in the module, because no playground runs it
     const paths = [...stages, ...globSync(`web/modules/variants/${system}/*`)];
     assert.ok(paths.length >= 3);
     const core = { module: system, flags: ['--stage', 'full'] };

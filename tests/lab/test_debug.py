@@ -8,6 +8,7 @@ import select
 import subprocess
 
 from answer_test import TOOL, AnswerTest
+from labtest import ROOT
 
 # What the debugger prints when it stops, and how to evaluate an expression and to leave.
 DEBUGGERS = {"c++": (r"queue\.cpp:\d+.*\(gdb\) ", "print", "quit"),
@@ -59,6 +60,15 @@ class Debug(AnswerTest):
         self.expect("4243", "exec State.Pending + 1")
         self.expect(".exit", ".exit")
         self.assertEqual(self.debugger.wait(), 0)
+
+    def test_the_session_in_the_book_is_what_gdb_prints(self):
+        session = (ROOT / "src/reference/debugging.md").read_text().split("```console")[1].split("```")[0]
+        self.answer("hand-out", "c++", solved=False)
+        self.start("hand-out")
+        self.expect(r"\(gdb\) ")
+        for exchange in session.split("(gdb) ")[1:]:
+            typed, *printed = exchange.splitlines()
+            self.expect(".*".join(re.escape(line) for line in [*printed, "(gdb) "] if line != "[...]"), typed)
 
     def test_it_stops_in_one_node_of_the_shrunk_run(self):
         self.answer("spread-tags", "python", solved=False)

@@ -434,7 +434,6 @@ class Server:
         print(f"Recovered {self.file.name}" if records else f"Started empty: {self.file.name} has no records")
         return records
 
-    # ANCHOR: save
     def save(self, records: list[Json]) -> list[Json]:
         if self.file:
             try:
@@ -444,7 +443,6 @@ class Server:
             except OSError as error:
                 raise SystemExit(f"server: {self.file.name}: {error.strerror}") from error
         return records
-    # ANCHOR_END: save
 
     def tell(self, given: Json) -> None:
         """Tells the core what has happened, and does what it wants done."""

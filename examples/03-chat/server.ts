@@ -428,13 +428,11 @@ class Server {
     }
   }
 
-  // ANCHOR: save
   private save(records: Json[]): void {
     if (this.file === undefined) return;
     fs.appendFileSync(this.file, records.map((record) => `${JSON.stringify(record)}\n`).join(""));
     fs.fsyncSync(this.file);
   }
-  // ANCHOR_END: save
 
   // Tells the core what has happened, and does what it wants done.
   private tell(input: Json): void {

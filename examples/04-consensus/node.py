@@ -160,6 +160,7 @@ class Node(raft.Server):
         self.role = "follower"
         self.reset_election_timer()
 
+        # ANCHOR: accept
         # Step 2: accept the request only if Log Matching will still hold afterward.
         index = request.prev_log_index
         if index > self.last_log_index() or self.log[index].term != request.prev_log_term:
@@ -173,6 +174,7 @@ class Node(raft.Server):
             if index > self.last_log_index() or self.log[index].term != entry.term:
                 self.put_entry(index, entry)
         self.send(sender, AppendEntriesReply(self.current_term, success=True, match_index=index))
+        # ANCHOR_END: accept
 
         # Step 4: apply what the leader has committed, and never an entry that it doesn't have.
         self.commit_up_to(min(request.leader_commit, index))
@@ -189,6 +191,7 @@ class Node(raft.Server):
         self.save_log(index, [entry])
     # ANCHOR_END: put_entry
 
+    # ANCHOR: on_client_request
     def on_client_request(self, command: Command) -> bool:
         """Returns whether the command was accepted. Its client gets a reply when it is applied."""
         # Step 3: only a leader accepts a command, and the command must reach every log.
@@ -201,6 +204,7 @@ class Node(raft.Server):
             return True
 
         return False
+    # ANCHOR_END: on_client_request
 
     # ANCHOR: send_append_entries-to-on_append_entries_reply
     def send_append_entries(self, peer: int) -> None:
@@ -214,6 +218,7 @@ class Node(raft.Server):
 
     def on_append_entries_reply(self, sender: int, reply: AppendEntriesReply) -> None:
         self.observe_term(reply.term)
+        # ANCHOR: progress
         # Step 3: learn from the reply, which may be late, repeated or out of order.
         if self.role != "leader" or reply.term != self.current_term:
             return
@@ -229,6 +234,7 @@ class Node(raft.Server):
 
         # Since step 4: this reply may have completed a majority.
         self.advance_commit_index()
+        # ANCHOR_END: progress
     # ANCHOR_END: send_append_entries-to-on_append_entries_reply
 
     # ---- Commit (sections 5.3 and 5.4.2) ------------------------------------------------------

@@ -165,6 +165,7 @@ export class Node extends raft.Server {
     this.role = "follower";
     this.resetElectionTimer();
 
+    // ANCHOR: accept
     // Step 2: accept the request only if Log Matching will still hold afterward.
     let index = request.prevLogIndex;
     if (this.log[index]?.term !== request.prevLogTerm) {
@@ -179,6 +180,7 @@ export class Node extends raft.Server {
       if (this.log[index]?.term !== entry.term) this.putEntry(index, entry);
     }
     this.send(sender, { type: "AppendEntriesReply", term: this.currentTerm, success: true, matchIndex: index });
+    // ANCHOR_END: accept
 
     // Step 4: apply what the leader has committed, and never an entry that it doesn't have.
     this.commitUpTo(Math.min(request.leaderCommit, index));
@@ -197,6 +199,7 @@ export class Node extends raft.Server {
   }
   // ANCHOR_END: putEntry
 
+  // ANCHOR: onClientRequest
   // Returns whether the command was accepted. Its client gets a reply when it is applied.
   onClientRequest(command: raft.Command): boolean {
     // Step 3: only a leader accepts a command, and the command must reach every log.
@@ -211,6 +214,7 @@ export class Node extends raft.Server {
 
     return false;
   }
+  // ANCHOR_END: onClientRequest
 
   // ANCHOR: sendAppendEntries
   sendAppendEntries(peer: number): void {
@@ -234,6 +238,7 @@ export class Node extends raft.Server {
   // ANCHOR: onAppendEntriesReply
   onAppendEntriesReply(sender: number, reply: Required<raft.AppendEntriesReply>): void {
     this.observeTerm(reply.term);
+    // ANCHOR: progress
     // Step 3: learn from the reply, which may be late, repeated or out of order.
     if (this.role !== "leader" || reply.term !== this.currentTerm) return;
     if (reply.success) {
@@ -248,6 +253,7 @@ export class Node extends raft.Server {
 
     // Since step 4: this reply may have completed a majority.
     this.advanceCommitIndex();
+    // ANCHOR_END: progress
   }
   // ANCHOR_END: onAppendEntriesReply
 

@@ -175,6 +175,7 @@ struct Node final : Server {
     role = Role::follower;
     reset_election_timer();
 
+    // ANCHOR: accept
     // Step 2: accept the request only if Log Matching will still hold afterward.
     Index index = request.prev_log_index;
     if (index > last_log_index() || log[index].term != request.prev_log_term) {
@@ -188,6 +189,7 @@ struct Node final : Server {
       if (index > last_log_index() || log[index].term != entry.term) put_entry(index, entry);
     }
     send(sender, AppendEntriesReply{current_term, true, index});
+    // ANCHOR_END: accept
 
     // Step 4: apply what the leader has committed, and never an entry that it doesn't have.
     commit_up_to(std::min(request.leader_commit, index));
@@ -206,6 +208,7 @@ struct Node final : Server {
   }
   // ANCHOR_END: put_entry
 
+  // ANCHOR: on_client_request
   /// Returns whether the command was accepted. Its client gets a reply when it is applied.
   bool on_client_request(const Command& command) override {
     // Step 3: only a leader accepts a command, and the command must reach every log.
@@ -220,6 +223,7 @@ struct Node final : Server {
 
     return false;
   }
+  // ANCHOR_END: on_client_request
 
   // ANCHOR: send_append_entries
   void send_append_entries(NodeId peer) {
@@ -236,6 +240,7 @@ struct Node final : Server {
   // ANCHOR: on_append_entries_reply
   void on_append_entries_reply(NodeId sender, const AppendEntriesReply& reply) override {
     observe_term(reply.term);
+    // ANCHOR: progress
     // Step 3: learn from the reply, which may be late, repeated or out of order.
     if (role != Role::leader || reply.term != current_term) return;
     if (reply.success) {
@@ -251,6 +256,7 @@ struct Node final : Server {
 
     // Since step 4: this reply may have completed a majority.
     advance_commit_index();
+    // ANCHOR_END: progress
   }
   // ANCHOR_END: on_append_entries_reply
 

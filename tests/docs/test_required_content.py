@@ -38,3 +38,10 @@ class RequiredContent(unittest.TestCase):
         headings = " ".join(line for line in lines if line.startswith("## "))
         for system in ("queue", "store", "chat", "Raft"):
             self.assertIn(system, headings)
+
+    def test_the_text_leads_to_the_debugging_page_and_the_server_chapter(self):
+        self.assertIn("debugging.md)", (BOOK / "fundamentals/01-what-is-ds.md").read_text(encoding="utf-8"))
+        for page in [BOOK / "routes.md", *BOOK.glob("consensus/0[6-9]-*.md")]:
+            with self.subTest(page.name):
+                onward = page.read_text(encoding="utf-8").rpartition("\n## ")[2]
+                self.assertIn("10-from-a-core-to-a-server.md)", onward)

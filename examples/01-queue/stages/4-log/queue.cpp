@@ -27,6 +27,7 @@ Queue::Queue(const Config& config, std::uint64_t seed) : config_(config), prng_(
 // ---- Inputs -------------------------------------------------------------------------------------
 
 void Queue::step(const core::Now& now, const Input& input, Ready& ready) noexcept {
+  // ANCHOR: inputs
   Decisions out;
   end_leases(now, out);
   std::visit(core::Overloaded{
@@ -41,6 +42,7 @@ void Queue::step(const core::Now& now, const Input& input, Ready& ready) noexcep
              },
              input);
   finish(out, ready);
+  // ANCHOR_END: inputs
 }
 
 // ANCHOR: on_start
@@ -72,12 +74,14 @@ void Queue::finish(Decisions& out, Ready& ready) {
     ready.writes.push_back(std::move(write));
   }
   for (Reply& reply : out.replies) held_replies_.push_back({last_write_, std::move(reply)});
+  // ANCHOR_END: finish
+  // ANCHOR: release
   while (!held_replies_.empty() && held_replies_.front().after <= persisted_) {
     ready.replies.push_back(std::move(held_replies_.front().reply));
     held_replies_.pop_front();
   }
+  // ANCHOR_END: release
 }
-// ANCHOR_END: finish
 
 Result Queue::answer_to(const core::Now& now, const Command& command, Decisions& out) {
   return std::visit(core::Overloaded{
@@ -96,6 +100,7 @@ Result Queue::answer_to(const core::Now& now, const Command& command, Decisions&
 
 // ---- Commands -----------------------------------------------------------------------------------
 
+// ANCHOR: on_enqueue
 Result Queue::on_enqueue(const core::Now& now, const Enqueue& command, Decisions& out) {
   Enqueued enqueued;
   for (const NewTask& sent : command.tasks) {
@@ -109,6 +114,7 @@ Result Queue::on_enqueue(const core::Now& now, const Enqueue& command, Decisions
   }
   return enqueued;
 }
+// ANCHOR_END: on_enqueue
 
 Result Queue::on_lease(const core::Now& now, const Lease& command, Decisions& out) {
   Leased leased;

@@ -39,6 +39,7 @@ class Queue(q.Broker):
             self.apply(record)
     # ANCHOR_END: on_start
 
+    # ANCHOR: inputs
     def on_request(self, caller: q.Caller, command: q.Command) -> None:
         self.end_leases()
         self.finish(caller, self.answer_to(command))
@@ -46,8 +47,9 @@ class Queue(q.Broker):
     def on_persisted(self, number: int) -> None:
         self.persisted = number
         self.release_replies()
+    # ANCHOR_END: inputs
 
-    # ANCHOR: finish-to-release_replies
+    # ANCHOR: finish
     def finish(self, caller: q.Caller, result: Result) -> None:
         """One write holds all of a request's changes, so a crash keeps all or none. Even a
         rejection waits, because it may depend on a change that is not durable yet."""
@@ -57,13 +59,16 @@ class Queue(q.Broker):
             self.records = []
         self.held_replies.append((self.last_write, caller, result))
         self.release_replies()
+    # ANCHOR_END: finish
 
+    # ANCHOR: release
     def release_replies(self) -> None:
         while self.held_replies and self.held_replies[0][0] <= self.persisted:
             _, caller, result = self.held_replies.popleft()
             self.reply(caller, result)
-    # ANCHOR_END: finish-to-release_replies
+    # ANCHOR_END: release
 
+    # ANCHOR: on_enqueue
     def on_enqueue(self, command: q.Enqueue) -> Result:
         ids = []
         for sent in command.tasks:
@@ -72,6 +77,7 @@ class Queue(q.Broker):
                                        sent.delay_ms, attempts))
             ids.append(self.last_task)
         return q.Enqueued(ids)
+    # ANCHOR_END: on_enqueue
 
     def on_lease(self, command: q.Lease) -> Result:
         leased: list[LeasedTask] = []

@@ -34,6 +34,7 @@ class Queue extends Broker {
   }
   // ANCHOR_END: onStart
 
+  // ANCHOR: inputs
   onRequest(caller: q.Caller, command: q.AnyCommand): void {
     this.endLeases();
     this.finish(caller, this.answerTo(command));
@@ -43,8 +44,9 @@ class Queue extends Broker {
     this.persisted = number;
     this.releaseReplies();
   }
+  // ANCHOR_END: inputs
 
-  // ANCHOR: finish-to-releaseReplies
+  // ANCHOR: finish
   // One write holds all of a request's changes, so a crash keeps all or none. Even a rejection
   // waits, because it may depend on a change that is not durable yet.
   private finish(caller: q.Caller, result: Result): void {
@@ -52,15 +54,18 @@ class Queue extends Broker {
     this.heldReplies.push({ after: this.lastWrite, caller, result });
     this.releaseReplies();
   }
+  // ANCHOR_END: finish
 
+  // ANCHOR: release
   private releaseReplies(): void {
     for (const { after, caller, result } of this.heldReplies) {
       if (after <= this.persisted) this.reply(caller, result);
     }
     this.heldReplies = this.heldReplies.filter(({ after }) => after > this.persisted);
   }
-  // ANCHOR_END: finish-to-releaseReplies
+  // ANCHOR_END: release
 
+  // ANCHOR: onEnqueue
   onEnqueue({ queue, tasks }: q.Enqueue): Result {
     const ids: number[] = [];
     for (const { payload, maxAttempts, delayMs } of tasks) {
@@ -70,6 +75,7 @@ class Queue extends Broker {
     }
     return { type: "enqueued", tasks: ids };
   }
+  // ANCHOR_END: onEnqueue
 
   onLease({ queue, worker, max, visibilityMs }: q.LeaseCommand): Result {
     const leased: LeasedTask[] = [];

@@ -71,12 +71,14 @@ class Store(Node):
         if len(self.votes) >= self.majority:
             self.become_leader()
 
+    # ANCHOR: on_replicate
     def on_replicate(self, sender: int, message: Replicate) -> None:
         """A node that believes it is the leader, possibly this one, has sent a write."""
         self.observe_epoch(message.epoch)
         if message.epoch < self.epoch:
             return
         self.save(message.entry, sender, Has(message.number, message.entry.version))
+    # ANCHOR_END: on_replicate
     # ANCHOR_END: exercise-split-brain-observe_epoch
 
     def start_election(self) -> None:
@@ -132,6 +134,7 @@ class Store(Node):
         entry = self.entries.get(request.key, Entry(request.key))
         self.reply(request, Missing(entry.version) if entry.value is None else Found(entry.value, entry.version))
 
+    # ANCHOR: write
     def write(self, request: Request, value: bytes | None) -> None:
         """If the client has seen a later epoch, this node has been deposed."""
         if self.role != "leader" or request.at_least.epoch > self.epoch:
@@ -142,7 +145,9 @@ class Store(Node):
         self.waiting[number] = Waiting(request, entry.version, self.now_ms + self.request_timeout_ms)
         for node in self.nodes:
             self.send(node, Replicate(self.epoch, number, entry))
+    # ANCHOR_END: write
 
+    # ANCHOR: on_has
     def on_has(self, sender: int, has: Has) -> None:
         waiting = self.waiting.get(has.number)
         if waiting is None:
@@ -150,12 +155,14 @@ class Store(Node):
         waiting.nodes.add(sender)
         if len(waiting.nodes) >= self.nodes_needed(waiting.request):
             self.reply(self.waiting.pop(has.number).request, Written(waiting.version))
+    # ANCHOR_END: on_has
 
     def nodes_needed(self, request: Request) -> int:
         return {"one": 1, "quorum": self.majority, "all": len(self.nodes)}[request.level]
 
     # ---- The disk ---------------------------------------------------------------------------------
 
+    # ANCHOR: save
     def save(self, record: Record, to: int, message: Message) -> None:
         """Writes the record to disk, and sends the message once the record is durable."""
 
@@ -164,6 +171,7 @@ class Store(Node):
             self.send(to, message)
 
         self.persist(record, on_durable)
+    # ANCHOR_END: save
 
     def apply(self, record: Record) -> None:
         """The higher version wins, in whichever order they arrive."""

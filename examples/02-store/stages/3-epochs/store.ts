@@ -39,6 +39,7 @@ export class Store extends Node {
     if (this.votes.size >= this.majority) this.becomeLeader();
   }
 
+  // ANCHOR: onReplicate
   /** A node that believes it is the leader, possibly this one, has sent a write. */
   onReplicate(sender: number, message: Replicate): void {
     this.observeEpoch(message.epoch);
@@ -46,6 +47,7 @@ export class Store extends Node {
     const { number, entry } = message;
     this.save({ type: "entry", ...entry }, sender, { type: "has", number, version: entry.version });
   }
+  // ANCHOR_END: onReplicate
   // ANCHOR_END: exercise-split-brain-observeEpoch
 
   /** Each epoch belongs to one node: of three nodes, node 2 has 2, 5, 8 and so on. */
@@ -103,6 +105,7 @@ export class Store extends Node {
     this.reply(request, value === undefined ? { type: "missing", version } : { type: "found", value, version });
   }
 
+  // ANCHOR: write
   /** If the client has seen a later epoch, this node has been deposed. */
   write(request: Request, value: Uint8Array | undefined): void {
     if (this.role !== "leader" || request.atLeast.epoch > this.epoch) {
@@ -115,7 +118,9 @@ export class Store extends Node {
     this.waiting.set(number, { request, version, deadlineMs: this.nowMs + this.requestTimeoutMs, nodes: new Set() });
     for (const node of this.nodes) this.send(node, { type: "replicate", epoch: this.epoch, number, entry });
   }
+  // ANCHOR_END: write
 
+  // ANCHOR: onHas
   onHas(sender: number, has: Has): void {
     const waiting = this.waiting.get(has.number);
     if (!waiting) return;
@@ -124,6 +129,7 @@ export class Store extends Node {
     this.waiting.delete(has.number);
     this.reply(waiting.request, { type: "written", version: waiting.version });
   }
+  // ANCHOR_END: onHas
 
   nodesNeeded(request: Request): number {
     return { one: 1, quorum: this.majority, all: this.nodes.length }[request.level];
@@ -131,6 +137,7 @@ export class Store extends Node {
 
   // ---- The disk ---------------------------------------------------------------------------------
 
+  // ANCHOR: save
   /** Writes the record to disk, and sends the message once the record is durable. */
   save(record: DiskRecord, to: number, message: Message): void {
     this.persist(record, () => {
@@ -138,6 +145,7 @@ export class Store extends Node {
       this.send(to, message);
     });
   }
+  // ANCHOR_END: save
 
   /** The higher version wins, in whichever order they arrive. */
   apply(record: DiskRecord): void {

@@ -49,6 +49,7 @@ class Store(epochs.Store):
             self.broadcast(Ask(number, request.key, own.version))
         self.send(self.id, Has(number, own.version))
 
+    # ANCHOR: on_has
     def on_has(self, sender: int, has: Has) -> None:
         operation = self.operations.get(has.number)
         if operation is None:
@@ -62,6 +63,7 @@ class Store(epochs.Store):
             self.reply(operation.request, Missing(version) if value is None else Found(value, version))
         elif len(operation.seen) >= operation.nodes_needed:
             self.repair_those_behind(has.number, operation)
+    # ANCHOR_END: on_has
 
     # ANCHOR: exercise-old-answer-is_done
     def is_done(self, operation: Operation) -> bool:

@@ -37,6 +37,7 @@ class Store extends epochs.Store {
       super.onHas(sender, has);
       return;
     }
+    // ANCHOR: onHas
     operation.seen.set(sender, has.version);
     if (isNewer(has.version, operation.newest.version)) {
       operation.newest = { key: operation.newest.key, version: has.version, value: has.value };
@@ -49,6 +50,7 @@ class Store extends epochs.Store {
     } else if (operation.seen.size >= operation.nodesNeeded) {
       this.repairThoseBehind(has.number, operation);
     }
+    // ANCHOR_END: onHas
   }
 
   // ANCHOR: exercise-old-answer-isDone

@@ -121,6 +121,7 @@ void Chat::say(const core::Now& now, const Request& request, const Say& say, Rea
                         say.text, static_cast<std::uint32_t>(at.count())};
   if (is_new) journal_.write({message}, ready);
   // ANCHOR_END: exercise-broadcast-say
+  // ANCHOR: hold
   journal_.hold({request, message});
   tell_what_is_saved(ready);  // a retry may be durable already
 }
@@ -129,7 +130,9 @@ void Chat::on_persisted(const core::Persisted& persisted, Ready& ready) {
   journal_.persisted(persisted.seq);
   tell_what_is_saved(ready);
 }
+// ANCHOR_END: hold
 
+// ANCHOR: publish
 void Chat::tell_what_is_saved(Ready& ready) {
   while (const auto saying = journal_.next()) {
     const Message& message = saying->message;
@@ -145,6 +148,7 @@ void Chat::tell_what_is_saved(Ready& ready) {
     answer(saying->request, Said{message.room, message.id, message.number}, ready);
   }
 }
+// ANCHOR_END: publish
 
 // ANCHOR: on_start
 void Chat::on_start(const core::Start<Protocol>& start) {

@@ -103,9 +103,12 @@ class Chat(chat.Node):
             self.save(message)
             self.when_durable(lambda: self.publish(message))
         # ANCHOR_END: exercise-broadcast-on_say
+        # ANCHOR: hold
         said = chat.Said(say.room, say.id, room.numbers[say.id])
         self.when_durable(lambda: self.reply(request, said))
+        # ANCHOR_END: hold
 
+    # ANCHOR: publish
     def publish(self, message: chat.Message) -> None:
         # ANCHOR: exercise-rooms-publish
         room = self.rooms[message.room]
@@ -114,6 +117,7 @@ class Chat(chat.Node):
         # ANCHOR: exercise-slow-line-publish
         self.serve(message.room)
         # ANCHOR_END: exercise-slow-line-publish
+    # ANCHOR_END: publish
 
     def on_read(self, request: chat.Request, read: chat.Read) -> None:
         # ANCHOR: exercise-rooms-on_read

@@ -101,9 +101,12 @@ class Chat extends chat.Node {
       this.whenDurable(() => this.publish(message));
     }
     // ANCHOR_END: exercise-broadcast-onSay
+    // ANCHOR: hold
     this.whenDurable(() => this.reply(request, { type: "said", room, id, number }));
+    // ANCHOR_END: hold
   }
 
+  // ANCHOR: publish
   publish(message: chat.Message): void {
     // ANCHOR: exercise-rooms-publish
     const room = this.rooms.get(message.room);
@@ -113,6 +116,7 @@ class Chat extends chat.Node {
     this.serve(message.room);
     // ANCHOR_END: exercise-slow-line-publish
   }
+  // ANCHOR_END: publish
 
   onRead(request: chat.Request, read: chat.Read): void {
     // ANCHOR: exercise-rooms-onRead

@@ -1,4 +1,3 @@
-// ANCHOR: all
 #include "node.hpp"
 
 #include <chrono>
@@ -133,4 +132,3 @@ void Node::wait_for_a_leader() {
 }
 
 }  // namespace raft
-// ANCHOR_END: all

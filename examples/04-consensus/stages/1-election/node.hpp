@@ -1,4 +1,3 @@
-// ANCHOR: all
 // A node of the cluster, stage 1: who leads? The nodes vote for a leader, notice when it is gone,
 // and vote again. Sections 5.1 and 5.2 of the Raft paper; the names are the paper's.
 #pragma once
@@ -59,4 +58,3 @@ class Node {
 };
 
 }  // namespace raft
-// ANCHOR_END: all

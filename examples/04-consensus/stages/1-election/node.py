@@ -1,4 +1,3 @@
-# ANCHOR: all
 """Raft, stage 1: leader election (sections 5.1 and 5.2 of the paper). There is no log yet.
 
 raft_support.py defines the messages, calls the on_* handlers, and provides the timer and the network.
@@ -89,4 +88,3 @@ class Node(raft.Server):
 
 if __name__ == "__main__":
     raft.serve(Node)
-# ANCHOR_END: all

@@ -1,4 +1,3 @@
-// ANCHOR: all
 // Raft, stage 1: leader election (sections 5.1 and 5.2 of the paper). There is no log yet.
 //
 // raft_support.ts defines the messages, calls the on* handlers, and provides the timer and the network.
@@ -90,4 +89,3 @@ export class Node extends raft.Server {
 }
 
 if (import.meta.main ?? true) raft.serve(Node);
-// ANCHOR_END: all

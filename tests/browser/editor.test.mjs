@@ -355,7 +355,7 @@ test("a failure's timeline has no lane for a client that has no part in it", TIM
 
 test("a lesson's picture survives a renamed field, and a print appears in a replay", TIMEOUT, async (context) => {
   const { page, editor, press, replay, printing } = await failedLeaseLock(context);
-  assert.match(await editor.locator('.ex-failure > strong').innerText(), /^\w+\.jpg was added, but is not in/);
+  assert.match(await editor.locator('.ex-failure > strong').innerText(), /^Photo \d+ was added, but is not in/);
   assert.equal(await editor.getByText('What your code printed').isVisible(), false);
 
   await press('Full window');

@@ -19,7 +19,7 @@ before(async () => {
 });
 after(() => site.close());
 
-/** Runs in the page. The picture scrolls, so only the arrows on the screen count. */
+/** Runs in the page. An incident shows a whole run, so only the arrows on the screen count. */
 function look(editor) {
   const all = (selector) => [...editor.querySelectorAll(selector)].filter((one) => one.checkVisibility());
   const isShown = (one) => {
@@ -55,11 +55,11 @@ for (const { name, languages } of EXERCISES.filter((one) => !one.name.startsWith
       const shown = await page.locator(host).evaluate(look);
       const { unseen, arrows, steps, overlapping, sourceLines, picture, text } = shown;
       assert.deepEqual([...unseen, ...overlapping, ...trouble(page)], []);
-      // A starter that sends nothing, such as Raft's first, has steps but no arrows.
-      assert.ok(arrows <= MAX_ARROWS && arrows + steps > 0, `${arrows} arrows, ${steps} steps`);
+      // An explanation has a row for each event, and an incident has only the arrows of its run.
+      assert.ok(steps > 0 || (arrows > 0 && arrows <= MAX_ARROWS), `${arrows} arrows, ${steps} steps`);
       assert.ok(sourceLines <= 1);
       assert.doesNotMatch(picture, /caller=|scenario: /);
-      if (text) assert.equal(steps, text.match(/^ *\d+\.\d+s /gm).length, text);
+      if (text) assert.equal(steps, text.match(/^ *\d+\.\d+ ?s /gm).length, text);
       for (const count of text.match(/\d+ (earlier|other) events?/g) ?? []) assert.ok(picture.includes(count), count);
     });
   }

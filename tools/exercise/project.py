@@ -13,6 +13,7 @@ from pathlib import Path
 
 import commands
 import markers
+import mistakes
 import stages
 from answers import Answer
 from exercises import Exercise
@@ -107,6 +108,7 @@ def write(exercise: Exercise, place: Path, target: Path) -> int:
         with (target / path).open("xb") as file:
             file.write(content)
 
+    mistakes.warn_of_plain_node(Answer(exercise, place), sys.stderr)
     shown = os.environ.get("LAB_HOST_PROJECT", str(target))  # ./lab copies the project out of its container
     print(f"Wrote a project with a copy of {commands.shown(place / exercise.files[0])}. "
           f"Its README.md says how to run and test it:\n  cd {shlex.quote(shown)}")

@@ -1,7 +1,7 @@
 # Before packages are installed: what is missing, why and how much, and one question.
 # shellcheck shell=bash
 
-downloads='Then, into this folder only: mdBook and Node (75 MB) from PyPI, Mermaid, tsc and the editor (50 MB) from npm.'
+downloads='Then, into this folder only: mdBook and Node (75 MB) from PyPI, Mermaid and editing tools (50 MB) from npm.'
 downloads_of_tests='Then, into this folder only: schemathesis, mypy and ruff (45 MB) from PyPI.'
 downloads_of_engines='Then, into this folder only: nats-py, aiohttp and msgspec from PyPI.'
 downloads_of_recipes='Then, into this folder only: psycopg, redis-py and confluent-kafka from PyPI.'

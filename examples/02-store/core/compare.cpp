@@ -1,4 +1,3 @@
-// ANCHOR: all
 // Anti-entropy: how nodes find out what they lack. Heartbeats carry a fingerprint of all keys and
 // versions. If it differs, a node scans the other one: it lists its versions of a chunk of keys,
 // receives the entries that are newer there, and immediately requests the next chunk.
@@ -94,4 +93,3 @@ void Store::on_chunk_done(core::NodeId from, const Compare& done, Ready& ready) 
 }
 
 }  // namespace store
-// ANCHOR_END: all

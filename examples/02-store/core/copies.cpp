@@ -1,4 +1,3 @@
-// ANCHOR: all
 // What nodes tell each other about one key. A read and a write end alike: when enough nodes have
 // the newest version on their disks, and this node is one of them.
 #include <algorithm>
@@ -78,4 +77,3 @@ void Store::repair_those_behind(Number number, Operation& operation, Ready& read
 // ANCHOR_END: exercise-old-answer-repair_those_behind
 
 }  // namespace store
-// ANCHOR_END: all

@@ -1,4 +1,3 @@
-// ANCHOR: all
 // Who leads: the highest id of those that hear each other, as the bully algorithm has it
 // (Garcia-Molina, "Elections in a distributed computing system", 1982). That alone loses writes:
 // the highest comes back with old data, or two lead on two sides of a cut. So a leader needs an
@@ -148,4 +147,3 @@ void Store::step_down() {
 }
 
 }  // namespace store
-// ANCHOR_END: all

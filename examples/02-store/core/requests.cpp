@@ -1,4 +1,3 @@
-// ANCHOR: all
 // What clients ask. Any node takes it: it sees to reads itself, and sends writes on to the leader.
 #include <algorithm>
 #include <chrono>
@@ -166,4 +165,3 @@ void Store::answer(const Caller& caller, const Result& result, Ready& ready) {
 }
 
 }  // namespace store
-// ANCHOR_END: all

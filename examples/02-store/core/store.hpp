@@ -25,7 +25,6 @@
 #include "messages.hpp"
 
 namespace store {
-// ANCHOR: Store
 using Input = core::Input<Protocol>;
 using Ready = core::Ready<Protocol>;
 
@@ -237,5 +236,4 @@ class Store {
 
   std::optional<Scan> scan_;
 };
-// ANCHOR_END: Store
 }  // namespace store

@@ -112,7 +112,6 @@ std::optional<Result> Rooms::answer_to(const Say& say, Number seen) const {
   return std::nullopt;
 }
 
-// ANCHOR: save
 void Rooms::save(core::NodeId server, const Forward& forward, const Say& say, Ready& ready) {
   Room& room = rooms_[say.room];
   const auto at = std::chrono::duration_cast<std::chrono::seconds>(now_.wall.time_since_epoch());
@@ -123,7 +122,6 @@ void Rooms::save(core::NodeId server, const Forward& forward, const Say& say, Re
   journal_.write({message}, ready);
   journal_.hold({message, server, forward.question});
 }
-// ANCHOR_END: save
 
 /// What is on the disk now is in the rooms, and goes to all who follow them.
 void Rooms::on_persisted(const core::Persisted& persisted, Ready& ready) {

@@ -68,6 +68,13 @@ std::expected<Folder, std::string> open_folder(const NodeOptions& options) {
   store_options.folder_id = from_the_operating_system();
   auto opened = disk::Store::open(*files->back(), store_options);
   if (!opened) return std::unexpected(in_folder(options, opened.error()));
+  const disk::RawRecovered& found = opened->recovered;
+  if (found.snapshot.empty() && found.log.empty()) {
+    spdlog::info("started empty: the data folder has no records");
+  } else {
+    spdlog::info("recovered {}a log of length {}", found.snapshot.empty() ? "" : "a snapshot and ",
+                 found.log.size());
+  }
   return Folder{std::move(*files), std::move(opened->store), std::move(opened->recovered),
                 opened->incarnation, opened->disk};
 }

@@ -224,8 +224,10 @@ class Runner {
     }
     const std::vector<PromiseReport> reports = report_promises(program_.promises, results);
     tell_promises(reports, summary.seeds, others);
-    const bool covered = summary.seeds < seeds_for_coverage || summary.rare().empty();
-    if (!covered) tell_rare(summary);
+    Summary required = summary;
+    if (!program_.requires_tallies) required.tallies.clear();
+    const bool covered = summary.seeds < seeds_for_coverage || required.rare().empty();
+    if (!covered) tell_rare(required);
     print_line(arguments_.json ? to_json_line(program_.system, summary, wall_ms, reports)
                                : to_line(summary, wall_ms));
     if (summary.violations > 0) return exit_violated;

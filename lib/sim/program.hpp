@@ -106,6 +106,8 @@ struct Program {
   /// Describes a plan whose first violation is `finding`. Without it, an explanation shows the
   /// story from `tell`, or else the plan.
   std::function<Account(const Plan& plan, const Finding& finding)> narrate = {};
+  /// False for a stage or a reader's core, which may lack a counted feature such as snapshots.
+  bool requires_tallies = true;
 };
 
 /// The whole program; the result is its exit code.

@@ -34,6 +34,7 @@ int main(int argc, char** argv) {
     sys::show_prints();
     sim::shrink_with_less_effort();
     program = sys::requiring_determinism(program);
+    program.requires_tallies = false;
     sys::use_process<S>({*asked.core, std::chrono::seconds(asked.answer_seconds)},
                         sys::Host::simulator);
   }

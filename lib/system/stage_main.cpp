@@ -19,5 +19,6 @@ int main(int argc, char** argv) {
   sys::use_class<S, LAB_SYSTEM::LAB_CORE>();
   sim::Program program = S::simulator(asked.promises, asked.flags);
   program.path = argv[0];
+  program.requires_tallies = false;
   return sim::run_program(program, static_cast<int>(asked.words.size()), asked.words.data());
 }

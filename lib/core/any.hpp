@@ -38,6 +38,7 @@ class AnyCore {
   virtual Violation check_invariants(bool full) const = 0;
   virtual std::unique_ptr<AnyCore> clone() const = 0;
   virtual View view() const = 0;
+  virtual bool retries_snapshots() const { return false; }
 
  protected:
   AnyCore() = default;
@@ -69,6 +70,7 @@ class CoreOf final : public AnyCore<P, View> {
     return std::make_unique<CoreOf>(*this);
   }
   View view() const override { return View::of(core_); }
+  bool retries_snapshots() const override { return core::retries_snapshots(core_); }
 
  private:
   C core_;
@@ -112,6 +114,7 @@ class Any {
   std::uint64_t digest() const { return core_->digest(); }
   Violation check_invariants(bool full) const { return core_->check_invariants(full); }
   View view() const { return core_->view(); }
+  bool retries_snapshots() const { return core_->retries_snapshots(); }
 
  private:
   static inline Maker maker_;

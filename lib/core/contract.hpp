@@ -117,9 +117,17 @@ struct Persisted {
   WriteSeq seq;
 };
 
+/// A full disk can try another snapshot. Only for a core that retries_snapshots().
+struct SnapshotRetry {
+  WriteSeq last_write;     // of the bulk lane that the disk has seen
+  bool abandoned = false;  // that write's snapshot did not fit, and will never be durable
+  bool urgent = false;     // the log is short of space too, so even an early snapshot may help
+};
+
 /// Whether the disk has room for new work. Without room what frees space must still be accepted.
 struct Room {
   bool available = true;
+  std::optional<SnapshotRetry> retry = {};
 };
 
 enum class LoadError : std::uint8_t { gone, damaged, io };
@@ -211,5 +219,13 @@ concept ProtocolCore =
       // Costs what the last step touched; a full sweep when `full`.
       { view.check_invariants(true) } -> std::same_as<Violation>;
     };
+
+/// A core opts in by defining this function, and then passes each Room to a LogGrowth. Any other
+/// core's node stops when a snapshot does not fit on the disk.
+template <class C>
+bool retries_snapshots(const C& core) {
+  if constexpr (requires { core.retries_snapshots(); }) return core.retries_snapshots();
+  return false;
+}
 
 }  // namespace core

@@ -9,6 +9,8 @@
 #include <vector>
 
 #include "core/prng.hpp"
+#include "disk/group_commit.hpp"
+#include "disk/names.hpp"
 #include "disk/test_support.hpp"
 
 namespace disk::test {
@@ -341,6 +343,84 @@ TEST_F(RoomTest, AFullDiskStartsAgainAndSaysThatThereIsNoRoom) {
   tiny->resize(2 * disk_bytes);
   ASSERT_TRUE(prepare_all(store()));
   EXPECT_TRUE(store().room());
+}
+
+/// The disk of a core that retries snapshots. It has space for a draft of four segments.
+class RetryTest : public RoomTest {
+ protected:
+  void SetUp() override {
+    start();
+    store().allow_abandoning_snapshots();
+    ASSERT_TRUE(write_one());
+  }
+
+  /// Returns whether the write became durable.
+  bool write_bulk(WriteKind kind, std::uint64_t bytes = 100) {
+    GroupCommit commit;
+    commit.add(bulk_write(store().appended(Lane::bulk).value + 1, kind, 1, bytes));
+    EXPECT_TRUE(commit.start(store()));
+    const bool is_durable = !commit.finish(store()).value().empty();
+    EXPECT_TRUE(prepare_all(store()));
+    return is_durable;
+  }
+
+  core::SnapshotRetry wait_for_retry() {
+    for (std::uint32_t i = 1; i < Store::ticks_before_retry; ++i) EXPECT_FALSE(*store().tick());
+    return store().tick()->value();
+  }
+
+  bool has_draft() { return files->size(snapshot_draft_name).has_value(); }
+};
+
+TEST_F(RetryTest, ASnapshotThatDoesNotFitIsAbandonedAndRetried) {
+  EXPECT_TRUE(write_bulk(WriteKind::begin));
+  EXPECT_FALSE(write_bulk(WriteKind::chunk, disk_bytes));
+  EXPECT_FALSE(write_bulk(WriteKind::commit));
+  EXPECT_FALSE(has_draft());
+  EXPECT_TRUE(write_one());
+  const core::SnapshotRetry retry = wait_for_retry();
+  EXPECT_TRUE(retry.abandoned && !retry.urgent && retry.last_write.value == 3);
+  EXPECT_TRUE(write_bulk(WriteKind::begin));
+  EXPECT_FALSE(store().room());
+  EXPECT_TRUE(write_bulk(WriteKind::commit));
+  EXPECT_TRUE(store().room());
+  start();
+  EXPECT_EQ(opened->recovered.snapshot.size(), 2U);
+  EXPECT_EQ(opened->recovered.log.size(), 1U);
+}
+
+TEST_F(RetryTest, RoomReturnsIfTheCoreDeclinesTheRetryButNotIfItMissedTheRetry) {
+  EXPECT_FALSE(write_bulk(WriteKind::begin, disk_bytes));
+  wait_for_retry();
+  EXPECT_FALSE(*store().tick());
+  EXPECT_TRUE(store().room());
+  EXPECT_FALSE(write_bulk(WriteKind::chunk));
+  EXPECT_EQ(wait_for_retry().last_write.value, 2U);
+}
+
+TEST_F(RetryTest, ADraftGivesTheReserveBackToTheLog) {
+  while (store().room()) ASSERT_TRUE(write_one());
+  EXPECT_TRUE(write_bulk(WriteKind::begin, 2'000));
+  for (int i = 0; i < 2 + 3; ++i) ASSERT_TRUE(write_one());
+  EXPECT_FALSE(has_draft());
+  EXPECT_FALSE(write_bulk(WriteKind::commit));
+  EXPECT_EQ(write_one().error().kind, ErrorKind::no_space);
+}
+
+TEST_F(RetryTest, AnIdleDraftIsAbandonedAndTheNextDraftCanUseTheReserve) {
+  while (store().room()) ASSERT_TRUE(write_one());
+  EXPECT_TRUE(write_bulk(WriteKind::begin, 2'000));
+  const core::SnapshotRetry retry = wait_for_retry();
+  EXPECT_TRUE(retry.abandoned && retry.urgent);
+  ASSERT_TRUE(prepare_all(store()));
+  EXPECT_TRUE(write_bulk(WriteKind::begin, 2'000));
+}
+
+TEST_F(RoomTest, ACoreThatHasNotOptedInGetsNoRetryAndStopsAtALargeSnapshot) {
+  start();
+  while (store().room()) ASSERT_TRUE(write_one());
+  for (std::uint32_t i = 0; i < Store::ticks_before_retry; ++i) EXPECT_FALSE(*store().tick());
+  EXPECT_FALSE(store().append(std::vector{bulk_write(1, WriteKind::begin, 0, disk_bytes)}));
 }
 
 TEST_F(RoomTest, ANewFolderOnAFullDiskIsAnErrorThatSaysSo) {

@@ -18,19 +18,19 @@ Result<void> GroupCommit::start(Store& store) {
   syncing_ = true;
   waiting_bytes_ = 0;
   const std::vector<RawWrite> writes = std::exchange(waiting_, {});
-  for (const RawWrite& write : writes) touched_[static_cast<std::size_t>(write.lane)] = true;
+  durable_ = {store.durable(core::Lane::control), store.durable(core::Lane::bulk)};
   return store.append(writes);
 }
 
 Result<std::vector<core::Persisted>> GroupCommit::finish(Store& store) {
   core::require(syncing(), "GroupCommit::finish needs a start");
   syncing_ = false;
-  const std::array<bool, 2> touched = std::exchange(touched_, {});
   auto synced = store.sync();
   if (!synced) return std::unexpected(std::move(synced).error());
   std::vector<core::Persisted> persisted;
   for (const core::Lane lane : {core::Lane::control, core::Lane::bulk}) {
-    if (touched[static_cast<std::size_t>(lane)]) persisted.push_back({lane, store.durable(lane)});
+    const core::WriteSeq seq = store.durable(lane);
+    if (seq > durable_[static_cast<std::size_t>(lane)]) persisted.push_back({lane, seq});
   }
   return persisted;
 }

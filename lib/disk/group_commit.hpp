@@ -29,14 +29,14 @@ class GroupCommit {
   /// waiting. After an error here or in finish() the store has stopped, and so must its host.
   Result<void> start(Store& store);
 
-  /// Syncs what start() appended and tells what is durable now, one entry for each lane that was
-  /// written to. Must only be called while syncing().
+  /// Syncs what start() appended and tells what is durable now, one entry for each lane that has
+  /// advanced. Must only be called while syncing().
   Result<std::vector<core::Persisted>> finish(Store& store);
 
  private:
   std::vector<RawWrite> waiting_;
   std::uint64_t waiting_bytes_ = 0;
-  std::array<bool, 2> touched_ = {};  // which lanes start() has written to
+  std::array<core::WriteSeq, 2> durable_ = {};  // in each lane, at start()
   bool syncing_ = false;
 };
 

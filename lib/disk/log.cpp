@@ -22,25 +22,26 @@ bool Log::fits(std::uint64_t payload_bytes) const {
   return in_sectors(batch_header_bytes + payload_bytes) <= segment.bytes - segment.extent.end;
 }
 
-Result<void> Log::append(FileSystem& files, Space& space, std::span<const RawWrite> writes) {
+Result<void> Log::append(FileSystem& files, const MakeSegment& make_segment,
+                         std::span<const RawWrite> writes) {
   for (const RawWrite& write : writes) {
     core::require(write.seq.value == appended_.value + gathered_.count + 1,
                   "the log's writes are numbered without a gap");
     core::require(write.kind == core::WriteKind::log, "the control lane holds the log alone");
     std::string piece;
     append_write(piece, write);
-    auto done = append_piece(files, space, write, piece);
+    auto done = append_piece(files, make_segment, write, piece);
     if (!done) return done;
   }
   return flush(files);
 }
 
 /// Gathers one more write, after writing out what was gathered where it does not fit behind it.
-Result<void> Log::append_piece(FileSystem& files, Space& space, const RawWrite& write,
-                               std::string_view piece) {
+Result<void> Log::append_piece(FileSystem& files, const MakeSegment& make_segment,
+                               const RawWrite& write, std::string_view piece) {
   if (!fits(gathered_.payload.size() + piece.size())) {
     auto done = flush(files);
-    if (done && !fits(piece.size())) done = roll(files, space);
+    if (done && !fits(piece.size())) done = roll(files, make_segment);
     if (!done) return done;
     if (!fits(piece.size())) {
       return std::unexpected(Error{.kind = ErrorKind::too_large,
@@ -74,11 +75,11 @@ Result<void> Log::flush(FileSystem& files) {
 
 /// Goes on to the next segment. The full one is synced first: so whatever is not durable stands in
 /// one segment, and a crash leaves no hole before another.
-Result<void> Log::roll(FileSystem& files, Space& space) {
+Result<void> Log::roll(FileSystem& files, const MakeSegment& make_segment) {
   auto synced = sync(files);
   if (!synced) return checked(std::move(synced));
   if (!has_spare()) {
-    const auto made = space.make_segment(files, next_number());
+    const auto made = make_segment(next_number());
     if (!made) return std::unexpected(to_error(made.error()));
     add_spare(*made);
   }

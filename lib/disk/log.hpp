@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <expected>
+#include <functional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -16,7 +17,6 @@
 #include "disk/file_system.hpp"
 #include "disk/range.hpp"
 #include "disk/raw.hpp"
-#include "disk/space.hpp"
 
 namespace disk {
 
@@ -28,6 +28,9 @@ struct Segment {
 
 class Log {
  public:
+  /// Creates the segment with this number, when the log needs a segment and has no spare.
+  using MakeSegment = std::function<IoResult<FileHeader>(std::uint64_t number)>;
+
   Log() = default;
 
   /// `active` is the one to append to; the writes up to `last` are durable.
@@ -36,7 +39,8 @@ class Log {
 
   /// Appends to the page cache. When a segment is full it is synced and the next one taken; if no
   /// spare stands ready, `space` makes one.
-  Result<void> append(FileSystem& files, Space& space, std::span<const RawWrite> writes);
+  Result<void> append(FileSystem& files, const MakeSegment& make_segment,
+                      std::span<const RawWrite> writes);
   IoResult<void> sync(FileSystem& files);
 
   /// Removes the segments that hold no write above `covered`, but never the one with the newest
@@ -57,10 +61,10 @@ class Log {
 
  private:
   Segment& active() { return segments_[active_]; }
-  Result<void> append_piece(FileSystem& files, Space& space, const RawWrite& write,
-                            std::string_view piece);
+  Result<void> append_piece(FileSystem& files, const MakeSegment& make_segment,
+                            const RawWrite& write, std::string_view piece);
   Result<void> flush(FileSystem& files);
-  Result<void> roll(FileSystem& files, Space& space);
+  Result<void> roll(FileSystem& files, const MakeSegment& make_segment);
   bool fits(std::uint64_t payload_bytes) const;
 
   /// The batch being gathered by append(); empty between calls.

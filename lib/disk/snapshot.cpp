@@ -83,14 +83,29 @@ Result<void> Snapshots::take(const BatchRead& batch, File& file,
   return {};
 }
 
-Result<void> Snapshots::start_draft(FileSystem& files, Space& space, core::WriteSeq first) {
+IoResult<void> Snapshots::start_draft(FileSystem& files, Space& space, core::WriteSeq first) {
   draft_ = File{};
+  is_abandoned_ = false;
   const std::string header = encode_file_header(header_of(folder_id_, first));
   auto done = space.grow(files, [&] { return files.create(snapshot_draft_name); });
   if (done) {
     done = space.grow(files, [&] { return files.write(snapshot_draft_name, 0, header); });
   }
-  return checked(std::move(done));
+  return done;
+}
+
+IoResult<void> Snapshots::abandon(FileSystem& files) {
+  draft_.reset();
+  is_abandoned_ = true;
+  ++abandoned_count_;
+  const auto removed = files.remove(snapshot_draft_name);
+  if (!removed && removed.error().kind != IoErrorKind::not_found) return removed;
+  return {};
+}
+
+IoResult<void> Snapshots::abandon_if_full(FileSystem& files, const IoError& error) {
+  if (may_abandon_ && error.kind == IoErrorKind::no_space) return abandon(files);
+  return std::unexpected(error);
 }
 
 Result<void> Snapshots::append(FileSystem& files, Space& space, const RawWrite& write) {
@@ -107,10 +122,12 @@ Result<void> Snapshots::append(FileSystem& files, Space& space, const RawWrite& 
                                  .offset = 0,
                                  .seq = write.seq});
   }
+  appended_ = write.seq;
   if (write.kind == WriteKind::begin) {
-    auto started = start_draft(files, space, write.seq);
-    if (!started) return started;
+    const auto started = start_draft(files, space, write.seq);
+    if (!started) return checked(abandon_if_full(files, started.error()));
   }
+  if (is_abandoned_) return {};
   core::require(draft_ && may_follow(*draft_, write.kind),
                 "a snapshot is written as begin, chunks and commit");
   const core::WriteSeq first = draft_->extent.empty() ? write.seq : draft_->extent.first;
@@ -118,16 +135,17 @@ Result<void> Snapshots::append(FileSystem& files, Space& space, const RawWrite& 
   const std::uint64_t offset = draft_->extent.end;
   const std::string batch = encode_batch(seal, offset, write.seq, {}, 1, payload);
   auto written = space.grow(files, [&] { return files.write(snapshot_draft_name, offset, batch); });
-  if (!written) return checked(std::move(written));
+  if (!written) return checked(abandon_if_full(files, written.error()));
   note(*draft_, write, batch.size());
-  appended_ = write.seq;
   return {};
 }
 
 IoResult<void> Snapshots::sync(FileSystem& files) {
-  if (appended_ == durable_) return {};
+  if (appended_ == durable_ || is_abandoned_) return {};
   auto done = files.sync(snapshot_draft_name);
-  if (done && commit_waits()) {
+  // Some file systems report a lack of space only now. Nothing relies on a draft that is deleted.
+  if (!done) return abandon_if_full(files, done.error());
+  if (commit_waits()) {
     done = files.rename(snapshot_draft_name, snapshot_name);
     if (done) done = files.sync_folder();
     if (done) current_ = std::exchange(draft_, std::nullopt);

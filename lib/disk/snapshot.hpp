@@ -37,6 +37,15 @@ class Snapshots {
   /// Makes durable what was appended, and with a commit puts the snapshot in place.
   IoResult<void> sync(FileSystem& files);
 
+  /// From now on, a draft that runs out of space is abandoned instead of causing an error.
+  void allow_abandoning() { may_abandon_ = true; }
+  bool may_abandon() const { return may_abandon_; }
+  bool has_abandonable_draft() const { return may_abandon_ && draft_; }
+  /// Deletes the draft. Its remaining writes are discarded, until the next `begin`.
+  IoResult<void> abandon(FileSystem& files);
+  bool is_abandoned() const { return is_abandoned_; }
+  std::uint64_t abandoned_count() const { return abandoned_count_; }
+
   /// Whether the last write appended is a commit that was not synced yet.
   bool commit_waits() const { return draft_ && draft_->committed; }
 
@@ -50,7 +59,8 @@ class Snapshots {
   std::uint64_t bytes_used() const;
 
  private:
-  Result<void> start_draft(FileSystem& files, Space& space, core::WriteSeq first);
+  IoResult<void> start_draft(FileSystem& files, Space& space, core::WriteSeq first);
+  IoResult<void> abandon_if_full(FileSystem& files, const IoError& error);
   Result<void> take(const BatchRead& batch, File& file, std::vector<core::Bytes>& records) const;
 
   std::uint64_t folder_id_ = 0;
@@ -58,6 +68,9 @@ class Snapshots {
   std::optional<File> draft_;
   core::WriteSeq appended_;
   core::WriteSeq durable_;
+  bool may_abandon_ = false;
+  bool is_abandoned_ = false;
+  std::uint64_t abandoned_count_ = 0;
 };
 
 }  // namespace disk

@@ -62,10 +62,10 @@ IoResult<void> Space::give_up_filling(FileSystem& files) {
 }
 
 IoResult<Space::Step> Space::prepare(FileSystem& files, bool spare_stands, std::uint64_t next) {
-  if (!filling_ && !spare_stands) filling_ = segment_to_fill(next);
   if (!filling_ && !reserve_) {
     filling_ = Filling{.segment = std::nullopt, .bytes = sizes_.reserve_bytes, .written = 0};
   }
+  if (!filling_ && !spare_stands) filling_ = segment_to_fill(next);
   Step step;
   if (filling_) {
     const auto complete = fill_step(files);

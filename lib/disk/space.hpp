@@ -33,8 +33,8 @@ class Space {
     bool more = false;               // there is more to do at once
   };
 
-  /// Goes on with what is missing, a spare segment (to be number `next`) before the reserve, by at
-  /// most 1 MiB. A full disk is no error here.
+  /// Writes at most 1 MiB of what is missing. The reserve comes before a spare segment (to be number
+  /// `next`), because a snapshot can use only the reserve. A full disk is no error here.
   IoResult<Step> prepare(FileSystem& files, bool spare_stands, std::uint64_t next);
 
   /// A segment at once, of what is left of the disk or else of the reserve.

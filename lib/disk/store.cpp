@@ -232,8 +232,21 @@ Result<void> Store::check_running() const {
                                .seq = {}});
 }
 
+/// A snapshot's draft may hold the reserve's space, and gives it back when the log needs it.
+IoResult<FileHeader> Store::make_segment(std::uint64_t number) {
+  auto made = space_.make_segment(*files_, number);
+  const bool is_full = !made && made.error().kind == IoErrorKind::no_space;
+  if (!is_full || !snapshots_.has_abandonable_draft()) return made;
+  const auto abandoned = snapshots_.abandon(*files_);
+  if (!abandoned) return std::unexpected(abandoned.error());
+  return space_.make_segment(*files_, number);
+}
+
 Result<void> Store::append_run(std::span<const RawWrite> run) {
-  if (run.front().lane == Lane::control) return log_.append(*files_, space_, run);
+  if (run.front().lane == Lane::control) {
+    return log_.append(*files_, [this](std::uint64_t number) { return make_segment(number); }, run);
+  }
+  idle_ticks_ = 0;
   for (const RawWrite& write : run) {
     core::require(write.kind != core::WriteKind::commit || write.covers <= log_.appended(),
                   "a commit covers no more than what was appended");
@@ -243,6 +256,8 @@ Result<void> Store::append_run(std::span<const RawWrite> run) {
     if (done) done = snapshots_.append(*files_, space_, write);
     if (!done) return done;
   }
+  // The core has missed a retry if it still writes to an abandoned snapshot.
+  if (snapshots_.is_abandoned()) resolved_snapshots_ = abandoned_snapshots() - 1;
   return {};
 }
 
@@ -264,6 +279,7 @@ Result<void> Store::sync_all() {
   const bool commit = snapshots_.commit_waits();
   if (done) done = snapshots_.sync(*files_);
   if (done && commit) done = log_.remove_covered(*files_, snapshots_.covered());
+  if (commit && !snapshots_.is_abandoned()) resolved_snapshots_ = abandoned_snapshots();
   return checked(std::move(done));
 }
 
@@ -281,7 +297,26 @@ std::expected<std::vector<RawWrite>, core::LoadError> Store::read(core::Lane lan
                                : snapshots_.read(*files_, first, last);
 }
 
-bool Store::wants_prepare() const { return space_.wants_prepare(log_.has_spare()); }
+Result<std::optional<core::SnapshotRetry>> Store::tick() {
+  if (room() || !snapshots_.may_abandon()) return std::nullopt;
+  if (++idle_ticks_ % ticks_before_retry != 0) {
+    const bool has_declined = idle_ticks_ > ticks_before_retry;
+    if (has_declined) resolved_snapshots_ = abandoned_snapshots();
+    return std::nullopt;
+  }
+  // An idle draft could hold the reserve's space forever, for example when its sender has died.
+  if (snapshots_.has_abandonable_draft()) {
+    auto abandoned = unless_failed(checked(snapshots_.abandon(*files_)));
+    if (!abandoned) return std::unexpected(std::move(abandoned).error());
+  }
+  return core::SnapshotRetry{snapshots_.appended(), snapshots_.is_abandoned(), !space_.room()};
+}
+
+/// A new reserve must not take back the space that was released for a draft.
+bool Store::wants_prepare() const {
+  if (!space_.room() && snapshots_.has_abandonable_draft()) return false;
+  return space_.wants_prepare(log_.has_spare());
+}
 
 Result<bool> Store::prepare() {
   const auto running = check_running();

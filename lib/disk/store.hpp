@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <span>
 #include <string>
 #include <vector>
@@ -56,8 +57,20 @@ class Store {
                                                              core::WriteSeq last);
 
   /// Whether new work may be accepted; for core::Room. False from the moment when a spare segment
-  /// or the reserve could not be written until both stand again.
-  bool room() const { return space_.room(); }
+  /// or the reserve could not be written until both stand again, and while a snapshot does not fit.
+  bool room() const { return space_.room() && !snapshot_lacks_space(); }
+
+  /// For a core that retries_snapshots(). A snapshot that runs out of space, or whose space the log
+  /// needs, is then abandoned: its draft is deleted, and its remaining writes never become durable.
+  void allow_abandoning_snapshots() { snapshots_.allow_abandoning(); }
+  std::uint64_t abandoned_snapshots() const { return snapshots_.abandoned_count(); }
+  /// From an abandoned snapshot until another snapshot commits, or the core declines to retry.
+  bool snapshot_lacks_space() const { return abandoned_snapshots() > resolved_snapshots_; }
+
+  /// Call this about once a second while there is no room, between two syncs. After
+  /// ticks_before_retry calls without a write to a snapshot, it returns a retry for the core.
+  Result<std::optional<core::SnapshotRetry>> tick();
+  static constexpr std::uint32_t ticks_before_retry = 5;
 
   /// Whether prepare() has something to do: a spare segment or the reserve is missing.
   bool wants_prepare() const;
@@ -73,6 +86,8 @@ class Store {
   /// The highest write of the lane that was appended, and that is durable.
   core::WriteSeq appended(core::Lane lane) const;
   core::WriteSeq durable(core::Lane lane) const;
+  /// The last write of the log that the committed snapshot replaces.
+  core::WriteSeq covered() const { return snapshots_.covered(); }
 
   /// This store at this moment, upon a copy of its file system at this moment: for a simulated
   /// world, which is copied as a value.
@@ -90,6 +105,7 @@ class Store {
   Store(const Store&) = default;
 
   Result<void> prepare_all();
+  IoResult<FileHeader> make_segment(std::uint64_t number);
   Result<void> append_run(std::span<const RawWrite> run);
   Result<void> sync_all();
   Result<void> check_running() const;
@@ -100,6 +116,8 @@ class Store {
   Log log_;
   Snapshots snapshots_;
   bool stopped_ = false;
+  std::uint64_t resolved_snapshots_ = 0;  // abandoned snapshots that no longer wait for space
+  std::uint64_t idle_ticks_ = 0;          // without room, since the last write to a snapshot
 };
 
 /// What stood in the folder. `incarnation` counts how often it was opened, from 1. `disk` stands

@@ -1,5 +1,7 @@
 #include "net/disk_thread.hpp"
 
+#include <spdlog/spdlog.h>
+
 #include <algorithm>
 #include <iterator>
 #include <utility>
@@ -59,6 +61,8 @@ std::string DiskThread::metrics() {
   const std::string duration = "lab_disk_sync_duration_seconds";
   std::string out;
   append_metric(out, "lab_data_bytes", "gauge", "Size of the data folder.", bytes_used_.load());
+  append_metric(out, "lab_snapshots_abandoned_total", "counter",
+                "Snapshots that did not fit on the disk.", abandoned_snapshots_.load());
   append_metric_head(out, duration, "histogram", "Writing and syncing one batch of writes.");
   const std::lock_guard lock(mutex_);
   sync_latency_.append_to(out, duration, "");
@@ -69,6 +73,7 @@ void DiskThread::run() {
   while (std::optional<Work> work = wait_for_work()) {
     carry_out(std::move(*work));
     prepare();
+    report_room();
     bytes_used_ = store_.bytes_used();
   }
 }
@@ -78,7 +83,9 @@ std::optional<DiskThread::Work> DiskThread::wait_for_work() {
   std::unique_lock lock(mutex_);
   const auto has_news = [this] { return stopping_ || (!failed_ && has_work()); };
   if (!failed_ && store_.wants_prepare()) {
-    changed_.wait_until(lock, prepare_at_, has_news);
+    changed_.wait_until(lock, room_ ? prepare_at_ : std::min(prepare_at_, tick_at_), has_news);
+  } else if (!failed_ && !store_.room()) {
+    changed_.wait_until(lock, tick_at_, has_news);
   } else {
     changed_.wait(lock, has_news);
   }
@@ -133,10 +140,29 @@ void DiskThread::prepare() {
   const disk::Result<bool> more = store_.prepare();
   if (!more) return fail(more.error());
   if (!*more && store_.wants_prepare()) prepare_at_ = now + full_disk_retry_;
-  if (store_.room() == room_) return;
+}
+
+/// Tells the core when the disk fills up or has space again, and when to retry a snapshot.
+void DiskThread::report_room() {
+  if (failed_) return;
+  std::optional<core::SnapshotRetry> retry;
+  if (const SteadyTime now = std::chrono::steady_clock::now(); now >= tick_at_) {
+    tick_at_ = now + full_disk_retry_;
+    auto ticked = store_.tick();
+    if (!ticked) return fail(std::move(ticked).error());
+    retry = *ticked;
+  }
+  abandoned_snapshots_ = store_.abandoned_snapshots();
+  if (store_.snapshot_lacks_space() && !snapshot_lacks_space_) {
+    spdlog::warn(
+        "a snapshot does not fit on the disk. No data is lost, and the snapshot is retried every "
+        "few seconds: free some space, or delete data");
+  }
+  snapshot_lacks_space_ = store_.snapshot_lacks_space();
+  if (store_.room() == room_ && !retry) return;
   room_ = store_.room();
   DiskDone done;
-  done.room = room_;
+  done.room = {{room_, retry}};
   publish(std::move(done));
 }
 
@@ -153,7 +179,7 @@ void DiskThread::publish(DiskDone done) {
     const std::lock_guard lock(mutex_);
     move_to_end(std::move(done.persisted), done_.persisted);
     move_to_end(std::move(done.loaded), done_.loaded);
-    if (done.room) done_.room = done.room;
+    move_to_end(std::move(done.room), done_.room);
     if (done.failed) done_.failed = std::move(done.failed);
     done_.syncs += done.syncs;
     if (done.syncs > 0) {

@@ -53,20 +53,24 @@ class DiskThread {
   void gather(std::uint64_t expected, std::chrono::nanoseconds sync_time);
   bool has_work() const;
   void prepare();
+  void report_room();
   void fail(disk::Error error);
   void publish(DiskDone done);
 
-  disk::Store store_;         // used by the thread alone
-  disk::GroupCommit commit_;  // likewise
-  bool room_ = true;          // likewise: what was last said
-  bool failed_ = false;       // likewise
-  SteadyTime prepare_at_;     // likewise: when the disk may be asked for room
-  BusyWait<> busy_wait_;      // likewise
+  disk::Store store_;                  // used by the thread alone
+  disk::GroupCommit commit_;           // likewise
+  bool room_ = true;                   // likewise: what was last said
+  bool snapshot_lacks_space_ = false;  // likewise
+  bool failed_ = false;                // likewise
+  SteadyTime prepare_at_;              // likewise: when the disk may be asked for room
+  SteadyTime tick_at_;                 // likewise: of the next Store::tick()
+  BusyWait<> busy_wait_;               // likewise
   const std::chrono::milliseconds full_disk_retry_;
   const bool gathers_;
   std::function<void()> wake_;
   std::atomic<std::uint64_t> waiting_writes_ = 0;  // in submitted_, readable without the lock
   std::atomic<std::uint64_t> bytes_used_ = store_.bytes_used();
+  std::atomic<std::uint64_t> abandoned_snapshots_ = 0;
 
   std::mutex mutex_;  // guards what follows
   std::condition_variable changed_;

@@ -32,7 +32,7 @@ std::uint64_t size_of(const disk::RawWrite& write);
 struct DiskDone {
   std::vector<core::Persisted> persisted;
   std::vector<LoadedRaw> loaded;
-  std::optional<bool> room;           // when it changed
+  std::vector<core::Room> room;       // each change, and each retry of a snapshot
   std::optional<disk::Error> failed;  // nothing more will be done
   std::uint64_t syncs = 0;
   std::uint64_t writes = 0;              // that are durable now

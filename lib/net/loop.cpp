@@ -306,13 +306,13 @@ void Loop::Impl::collect_from_disk() {
     for_each_session([](HttpSession& session) { session.resume(); });
     web_sockets_.resume();
   }
-  if (done.room) tell_room(*done.room);
-  if (!done.persisted.empty() || !done.loaded.empty() || done.room)
+  for (const core::Room& room : done.room) tell_room(room.available);
+  if (!done.persisted.empty() || !done.loaded.empty() || !done.room.empty())
     driver_.on_disk(std::move(done));
 }
 
 void Loop::Impl::tell_room(bool has_room) {
-  has_room_ = has_room;
+  if (std::exchange(has_room_, has_room) == has_room) return;
   if (has_room) return spdlog::info("the disk has free space again");
   spdlog::warn("the disk is full: writes are rejected until space is freed");
 }

@@ -212,7 +212,7 @@ class CoreDriver final : public Driver {
 
   void on_disk(DiskDone done) override {
     for (const core::Persisted& persisted : done.persisted) inputs_.push_back(persisted);
-    if (done.room) inputs_.push_back(core::Room{*done.room});
+    for (const core::Room& room : done.room) inputs_.push_back(room);
     for (LoadedRaw& loaded : done.loaded) inputs_.push_back(to_typed(std::move(loaded)));
   }
 
@@ -389,8 +389,10 @@ class Node {
         options.record,
         wire::TraceHeader{options.system, "node", core::Bytes(wire::encode(config)), seed});
     if (!recorder) return std::unexpected(std::move(recorder).error());
+    Core made(config, seed);
+    if (folder->store && core::retries_snapshots(made)) folder->store->allow_abandoning_snapshots();
     auto driver = std::make_unique<CoreDriver<Core, Api>>(
-        Core(config, seed), std::move(api),
+        std::move(made), std::move(api),
         core::Start<P>{std::move(*recovered), folder->incarnation,
                        options.peers ? std::optional(folder->disk) : std::nullopt},
         std::move(*recorder));

@@ -26,6 +26,12 @@ void DiskUse::write(const disk::RawWrite& write) {
   if (write.kind == core::WriteKind::commit) commits_[write.seq] = {write.covers, draft_bytes_};
 }
 
+void DiskUse::forget_abandoned(core::WriteSeq seq, core::WriteSeq covered) {
+  std::erase_if(commits_, [&](const auto& commit) {
+    return commit.first < seq && commit.second.covers > covered;
+  });
+}
+
 bool DiskUse::persisted(core::WriteSeq seq) {
   const auto end = commits_.upper_bound(seq);
   const bool is_new = end != commits_.begin();

@@ -15,6 +15,8 @@ class DiskUse {
   /// At a start: what was found there.
   void restart(const disk::RawRecovered& found);
   void write(const disk::RawWrite& write);
+  /// Commits up to `seq` that would cover more of the log than `covered` never took effect.
+  void forget_abandoned(core::WriteSeq seq, core::WriteSeq covered);
   /// The bulk lane is durable up to `seq`. Whether a snapshot has been put in place by that.
   bool persisted(core::WriteSeq seq);
   /// After such a one.

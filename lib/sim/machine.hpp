@@ -89,9 +89,10 @@ struct Machine {
   core::Instant full_until;
   std::optional<Downfall> crash_at_sync;  // waits for the next sync to be under way
   Downfall after_sync_error{true, core::Duration(500'000), 0};
-  Downfall half_done;    // when the power fails between two calls to the disk
-  bool damaged = false;  // a bit was flipped: the store may refuse to open
-  bool room = true;      // as the core was last told
+  Downfall half_done;        // when the power fails between two calls to the disk
+  bool damaged = false;      // a bit was flipped: the store may refuse to open
+  bool room = true;          // as the core was last told
+  bool is_tick_due = false;  // Store::tick() waits for the end of a sync
 
   bool emptied = false;     // its disk was lost, with what it had promised
   bool other_list = false;  // see Setup

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "disk/names.hpp"
 #include "sim/world.hpp"
 
 namespace sim {
@@ -58,6 +59,7 @@ void World<S>::start_node(core::NodeId id) {
   say(id, "starts", "incarnation " + std::to_string(start.incarnation));
   deliver(id, std::move(start));
   if (cluster_.disk) {
+    if (core::retries_snapshots(*core_of(id))) machine.disk.store().allow_abandoning_snapshots();
     tend_disk(id);
     after(core::Duration(200'000), DiskTick{id, machine.epoch});
   }
@@ -358,7 +360,9 @@ template <System S>
 void World<S>::see_disk_use(core::NodeId id, const core::Persisted& persisted) {
   Machine& machine = node(id).machine;
   const bool may_commit = frees_its_log<S> && persisted.lane == core::Lane::bulk;
-  if (!may_commit || !machine.use.persisted(persisted.seq)) return;
+  if (!may_commit) return;
+  machine.use.forget_abandoned(persisted.seq, machine.disk.store().covered());
+  if (!machine.use.persisted(persisted.seq)) return;
   const std::uint64_t most = machine.use.most_bytes(segment_bytes);
   const std::uint64_t used = machine.disk.files.bytes();
   if (used <= most) return;
@@ -369,7 +373,9 @@ void World<S>::see_disk_use(core::NodeId id, const core::Persisted& persisted) {
 template <System S>
 void World<S>::on(const DiskTick& event) {
   if (!alive(event.node, event.epoch)) return;
-  if (!node(event.node).machine.disk.commit.syncing()) tend_disk(event.node);
+  Machine& machine = node(event.node).machine;
+  machine.is_tick_due = true;
+  if (!machine.disk.commit.syncing()) tend_disk(event.node);
   after(core::Duration(200'000), event);
 }
 
@@ -383,9 +389,12 @@ void World<S>::tend_disk(core::NodeId id) {
     const auto prepared = store.prepare();
     if (!prepared) return disk_failed(id, prepared.error());
   }
-  if (store.room() == machine.room) return;
+  disk::Result<std::optional<core::SnapshotRetry>> retry;
+  if (std::exchange(machine.is_tick_due, false)) retry = store.tick();
+  if (!retry) return disk_failed(id, retry.error());
+  if (store.room() == machine.room && !*retry) return;
   machine.room = store.room();
-  deliver(id, core::Room{machine.room});
+  deliver(id, core::Room{machine.room, *retry});
 }
 
 template <System S>
@@ -399,6 +408,10 @@ void World<S>::disk_failed(core::NodeId id, const disk::Error& error) {
   if (sync_failed) count(Fault::sync_error);
   if (!sync_failed && error.kind != disk::ErrorKind::no_space) {
     return found({"disk", name_of(id) + " cannot write although nothing is wrong: " + error.what});
+  }
+  const bool is_snapshot = !sync_failed && error.what.contains(disk::snapshot_draft_name);
+  if (is_snapshot && core::retries_snapshots(*core_of(id))) {
+    return found({"disk", name_of(id) + " exits because a snapshot found no space"});
   }
   Downfall downfall = machine.after_sync_error;
   downfall.power = true;  // what was not synced is lost or torn, as after a loss of power

@@ -71,7 +71,8 @@ constexpr auto describe(Type<core::Persisted>) {
 }
 
 constexpr auto describe(Type<core::Room>) {
-  return record<7>("room", field<1>("available", &core::Room::available));
+  return record<7>("room", field<1>("available", &core::Room::available),
+                   field<2>("retry", &core::Room::retry));
 }
 
 template <class P>
@@ -163,7 +164,7 @@ constexpr auto describe(Type<core::ClientReady<P>>) {
                     field<3>("reconnect", &Ready::reconnect));
 }
 
-// ---- What those are made of: 30 to 33 -----------------------------------------------------------
+// ---- What those are made of: 30 to 34 -----------------------------------------------------------
 
 constexpr auto describe(Type<core::Peer>) {
   return record<30>("peer", field<1>("id", &core::Peer::id),
@@ -182,6 +183,12 @@ constexpr auto describe(Type<core::Recovered<P>>) {
                     field<2>("covered", &Recovered::covered), field<3>("log", &Recovered::log),
                     field<4>("last_control", &Recovered::last_control),
                     field<5>("last_bulk", &Recovered::last_bulk));
+}
+
+constexpr auto describe(Type<core::SnapshotRetry>) {
+  using Retry = core::SnapshotRetry;
+  return record<34>("snapshot_retry", field<1>("last_write", &Retry::last_write),
+                    field<2>("abandoned", &Retry::abandoned), field<3>("urgent", &Retry::urgent));
 }
 
 constexpr auto describe(Type<core::Now>) {

@@ -27,7 +27,7 @@ REFUSALS = {
     "too_few_nodes": (503, "Too few replicas are reachable for this level. Retry, or read with level=one."),
     "too_old": (504, "Too few replicas responded in time with a version that is new enough. Retry the read."),
     "too_busy": (429, "Too many requests are pending. Retry shortly."),
-    "too_large": (413, "The store would exceed its size limit. Delete some keys."),
+    "too_large": (413, "The store would exceed its size limit. Deleting a key frees only its value."),
 }
 
 

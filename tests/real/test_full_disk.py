@@ -1,19 +1,22 @@
-"""A disk that really is full: the broker refuses new tasks, still takes acks, and says why.
+"""A disk that really is full: a node refuses new data, still takes what frees data, and says why.
 
 Mounting a small file system takes root and a loop device. Without them, lib/net's
 NodeOnSlowDisk.TellsTheCoreWhenTheDiskIsFull... shows the same on a simulated disk."""
 
 import contextlib
+import json
 import os
+import shutil
 import subprocess
 import unittest
 
-from realtest import RealTest, wait_for
+from realtest import BUILD, RealTest, Server, free_port, wait_for
+from test_chat import WebSocket
 
 TASK = {"payload": "x" * 60_000}
 
 
-class FullDisk(RealTest):
+class OnSmallDisk(RealTest):
     def mount(self, kind):
         image, disk = self.folder / "image", self.folder / "disk"
         disk.mkdir()
@@ -27,6 +30,8 @@ class FullDisk(RealTest):
         self.addCleanup(subprocess.run, ["umount", disk], check=True)
         return disk
 
+
+class FullDisk(OnSmallDisk):
     def go_on_when_full(self, kind):
         disk = self.mount(kind)
         broker = self.broker("--data-dir", disk / "data")
@@ -58,6 +63,85 @@ class FullDisk(RealTest):
 
     def test_acks_are_taken_on_a_full_btrfs_which_copies_on_write(self):
         self.go_on_when_full("btrfs")
+
+
+class SnapshotDoesNotFit(OnSmallDisk):
+    """Each system stores 30 MB, and then another file leaves less space than that."""
+
+    def serve(self, program, *flags):
+        node = Server(BUILD / "examples" / program, "--port", 0, *flags)
+        self.addCleanup(node.clean_up)
+        node.wait_until_it_listens()
+        return node
+
+    def fill_restart_and_free(self, command, value_bytes, write):
+        """`write(node, number)` returns False if the disk is full. Returns the node and the number of writes."""
+        disk = self.mount("ext4")
+        command = (*command, "--data-dir", disk / "data")
+        node = self.serve(*command)
+        count = 0
+        while write(node, count):
+            count += 1
+            if count == 30_000_000 // value_bytes:
+                with (disk / "photos").open("wb") as photos:
+                    os.posix_fallocate(photos.fileno(), 0, shutil.disk_usage(disk).free)
+        for _ in range(2):
+            node.wait_for_line("a snapshot does not fit on the disk")
+            self.assertGreater(node.metrics()["lab_snapshots_abandoned_total"], 0)
+            self.assertFalse(write(node, count))
+            self.assertEqual(node.kill(), -9, node.lines[-5:])
+            node = self.serve(*command)
+            node.wait_for_line("recovered .*a log of length")
+        (disk / "photos").unlink()
+        os.sync()
+        wait_for(lambda: write(node, count), "a write")
+        return node, count + 1
+
+    def test_queue(self):
+        def write(node, _):
+            return node.ask("POST", "/queues/demo/tasks", TASK)[0] != 507
+
+        node, count = self.fill_restart_and_free(["01-queue/broker"], 60_000, write)
+        self.assertEqual(node.ask_json("GET", "/queues/demo")["pending"], count)
+
+    def check_keys(self, program):
+        def value(number):
+            return b"%10d" % number * 25_000
+
+        def write(node, number):
+            statuses = wait_for(lambda: {node.ask("PUT", f"/kv/{number}", value(number))[0]} & {204, 507}, "a leader")
+            return statuses == {204}
+
+        command = [program, f"--peers=1=127.0.0.1:{free_port()}", "--snapshot-bytes=32000000"]
+        node, count = self.fill_restart_and_free(command, 250_000, write)
+        for number in range(count):
+            self.assertTrue(node.ask("GET", f"/kv/{number}")[2] == value(number), number)
+
+    def test_store(self):
+        self.check_keys("02-store/node")
+
+    def test_raft(self):
+        self.check_keys("04-consensus/node")
+
+    def test_chat(self):
+        peers = f"--peers=1=127.0.0.1:{free_port()},2=127.0.0.1:{free_port()}"
+        command = ["03-chat/node", peers, "--max-text-bytes=10000", "--max-says-a-second=100000"]
+        client = WebSocket(self.serve(*command, "--id=2").address)
+        self.addCleanup(client.close)
+        replies = (text for text in map(json.loads, client.texts()) if text["type"] not in ("message", "presence"))
+
+        def ask(kind, number, **fields):
+            client.send(json.dumps({"type": kind, "room": f"room-{number % 20}", **fields}).encode())
+            return next(replies)
+
+        def write(_, number):
+            if number < 20:
+                ask("join", number, name="Ann")
+            reply = ask("say", number, id=str(number), seen=number // 20, text="x" * 10_000)
+            return reply.get("reason") != "no_space"
+
+        _, count = self.fill_restart_and_free([*command, "--id=1"], 10_000, write)
+        self.assertEqual(sum(ask("read", room)["messages"][-1]["number"] for room in range(20)), count)
 
 
 if __name__ == "__main__":

@@ -25,7 +25,7 @@ void Queue::step(const core::Now& now, const Input& input, Ready& ready) noexcep
                  [&](const core::Request<Protocol>& request) { on_request(now, request, out); },
                  [&](const core::Closed& closed) { on_closed(closed.session); },
                  [&](const core::Persisted& persisted) { on_persisted(persisted, ready); },
-                 [&](const core::Room& room) { on_room(room.available); },
+                 [&](const core::Room& room) { on_room(room); },
                  [](const core::Timeout&) {},            // every step looks at the time
                  [](const core::Backlog&) {},            // a client gets no more than it asked for
                  [](const core::Receive<Protocol>&) {},  // a broker has no peers
@@ -42,7 +42,7 @@ void Queue::on_start(const core::Now& now, const core::Start<Protocol>& start, D
   incarnation_ = start.incarnation;
   journal_.start(start.recovered);
   for (const Record& record : start.recovered.snapshot) apply(now, record);
-  log_bytes_ = 0;
+  log_growth_ = {};
   for (const core::Write<Protocol>& write : start.recovered.log) {
     for (const Record& record : write.records) apply(now, record);
   }
@@ -89,7 +89,10 @@ void Queue::on_persisted(const core::Persisted& persisted, Ready& ready) {
   }
 }
 
-void Queue::on_room(bool available) { room_ = available; }
+void Queue::on_room(const core::Room& room) {
+  room_ = room.available;
+  if (log_growth_.on_room(room, journal_.last_bulk_write())) snapshot_.reset();
+}
 
 // ---- Commands -----------------------------------------------------------------------------------
 

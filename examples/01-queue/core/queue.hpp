@@ -26,6 +26,7 @@
 
 #include "core/contract.hpp"
 #include "core/journal.hpp"
+#include "core/log_growth.hpp"
 #include "core/prng.hpp"
 #include "keys.hpp"
 #include "messages.hpp"
@@ -51,6 +52,7 @@ class Queue {
   std::optional<core::Instant> next_timeout() const;
   std::uint64_t digest() const;
   core::Violation check_invariants(bool full) const;
+  static bool retries_snapshots() { return true; }
 
   // The state, for those who show it.
 
@@ -169,7 +171,7 @@ class Queue {
   void on_request(const core::Now& now, const core::Request<Protocol>& request, Decisions& out);
   void on_closed(core::SessionId session);
   void on_persisted(const core::Persisted& persisted, Ready& ready);
-  void on_room(bool available);
+  void on_room(const core::Room& room);
 
   // Commands.
   void on_enqueue(const core::Now& now, Caller caller, const Enqueue& command, Decisions& out);
@@ -293,8 +295,8 @@ class Queue {
   std::set<std::string> refilled_;  // queues that have both available tasks and long polls
   core::Journal<Protocol, Reply> journal_;
   std::optional<Snapshot> snapshot_;  // that is being written
-  std::uint64_t log_bytes_ = 0;       // about, since the last snapshot was begun
-  std::vector<TaskId> touched_;       // by the last step
+  core::LogGrowth log_growth_;
+  std::vector<TaskId> touched_;  // by the last step
 };
 
 }  // namespace queue

@@ -77,7 +77,7 @@ std::uint64_t Queue::digest() const {
     digest.add(std::uint64_t{wait.command.visibility_ms});
   }
   digest.add(journal_.last_write()).add(journal_.last_persisted()).add(journal_.last_bulk_write());
-  digest.add(log_bytes_);
+  log_growth_.add_to(digest);
   for (const auto& [after, reply] : journal_.held()) {
     digest.add(after).add(reply.session).add(reply.request);
     digest.add(std::uint64_t{reply.result.index()});

@@ -39,7 +39,7 @@ std::uint64_t stored_size(const core::Bytes& payload) {
 }
 
 void Queue::apply(const core::Now& now, const Record& record) {
-  log_bytes_ += logged_size(record);
+  log_growth_.add(logged_size(record));
   std::visit([&](const auto& one) { apply_one(now, one); }, record);
 }
 

@@ -68,20 +68,18 @@ std::uint64_t written_size(const Record& record) {
 }  // namespace
 
 /// When the log is longer than what is live, by a piece that does not depend on it: so what is
-/// written twice is bounded, and so is the disk. On a full disk a snapshot frees space, if there is
-/// still enough for the snapshot itself.
+/// written twice is bounded, and so is the disk.
 bool Queue::snapshot_is_due() const {
   if (snapshot_) return false;
   const std::uint64_t tasks = stored_bytes_ + 64 * completed_.size();
   const std::uint64_t keys = 64 * keys_.size();
-  if (!room_ && tasks + keys > config_.snapshot_bytes) return false;
   // Packed keys load much faster than the log replays, so they count less, to keep restarts short.
-  return log_bytes_ >= config_.snapshot_bytes + tasks + keys / 4;
+  return log_growth_.is_snapshot_due(config_.snapshot_bytes + tasks + keys / 4);
 }
 
 void Queue::begin_snapshot(Ready& ready) {
   snapshot_ = Snapshot{short_history(), 0, journal_.last_write()};
-  log_bytes_ = 0;
+  log_growth_.begin_snapshot();
   journal_.write_bulk(core::WriteKind::begin, {}, ready);
 }
 

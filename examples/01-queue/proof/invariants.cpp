@@ -121,6 +121,7 @@ void Invariants::on_start(const Queue& broker, const core::Recovered<Protocol>& 
   has_room_ = true;
   pending_.clear();
   snapshot_.reset();
+  last_bulk_ = recovered.last_bulk;
   log_bytes_ = 0;
   for (const auto& write : recovered.log) log_bytes_ += bytes_in(write.records);
 }
@@ -203,25 +204,30 @@ void Invariants::check_dashboard(const Queue& broker) {
 
 // ---- Snapshots ----------------------------------------------------------------------------------
 
-/// On a full disk, only a small snapshot is worth trying.
 void Invariants::check_snapshots(const Input& input, Writes writes) {
   const std::uint64_t tasks = log_.stored_bytes + 64 * log_.completed.size();
   const std::uint64_t least = config_.snapshot_bytes + tasks + 16 * log_.keys.size();
-  const bool fits = has_room_ || tasks + 64 * log_.keys.size() <= config_.snapshot_bytes;
-  const auto is_due = [&] { return !snapshot_ && fits && log_bytes_ >= least; };
+  const auto* room = std::get_if<core::Room>(&input);
+  const bool is_retry = room != nullptr && room->retry && room->retry->last_write == last_bulk_;
+  if (is_retry && room->retry->abandoned) {
+    snapshot_.reset();
+    log_bytes_ += std::exchange(replaced_bytes_, 0);
+  }
+  const bool is_urgent = is_retry && room->retry->urgent;
+  const auto is_due = [&] { return !snapshot_ && log_bytes_ >= (is_urgent ? 1 : least); };
   const auto wrong_size = [&](const char* what) {
     broken("log-kept-short", what + std::to_string(log_bytes_) + " bytes of log; one is due from " +
-                                 std::to_string(least) + " bytes, if it fits on the disk");
+                                 std::to_string(least) + " bytes, or when a full disk asks");
   };
   for (const core::Write<Protocol>& write : writes) {
     if (write.lane == core::Lane::control) continue;
     if (write.kind == core::WriteKind::begin) {
       if (!is_due()) wrong_size("the broker began a snapshot after ");
-      log_bytes_ = 0;
-      snapshot_ = {log_, now_.mono, last_write_, {}, {}};
+      replaced_bytes_ = std::exchange(log_bytes_, 0);
+      snapshot_ = {log_, now_.mono, last_write_, {}};
     }
     if (!snapshot_) return broken("snapshot-as-logged", "a snapshot was continued, but not begun");
-    snapshot_->last_write = write.seq;
+    last_bulk_ = write.seq;
     std::uint64_t bytes = 0;
     for (const Record& record : write.records) {
       if (bytes >= config_.chunk_bytes) broken("log-kept-short", "a chunk exceeds chunk_bytes");
@@ -238,8 +244,7 @@ void Invariants::check_snapshots(const Input& input, Writes writes) {
     check_recovery(*std::exchange(snapshot_, std::nullopt));
   }
   const auto* done = std::get_if<core::Persisted>(&input);
-  if (snapshot_ && done && done->lane != core::Lane::control &&
-      done->seq == snapshot_->last_write) {
+  if (snapshot_ && done && done->lane != core::Lane::control && done->seq == last_bulk_) {
     broken("log-kept-short", "a part of a snapshot is durable, but the next was not written");
   }
   if (is_due()) wrong_size("the broker has begun no snapshot after ");

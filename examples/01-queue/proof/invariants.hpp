@@ -50,7 +50,6 @@ class Invariants : public sim::Judge {
     LoggedState state;  // when it began
     core::Instant at;
     core::WriteSeq covers;
-    core::WriteSeq last_write;
     std::vector<Record> records;
   };
 
@@ -104,7 +103,9 @@ class Invariants : public sim::Judge {
   LeaseToken last_token_;
   std::list<Pending> pending_;  // in order of arrival
   std::optional<Deadline> next_due_;
-  std::uint64_t log_bytes_ = 0;  // since the last snapshot began
+  std::uint64_t log_bytes_ = 0;       // since the last snapshot began
+  std::uint64_t replaced_bytes_ = 0;  // of the log, by that snapshot
+  core::WriteSeq last_bulk_;
   std::optional<Snapshot> snapshot_;
   std::uint64_t short_backoffs_ = 0;  // in a row
 };

@@ -177,25 +177,13 @@ TEST(QueueSnapshot, LosesNothingWhereverACrashCutsItShort) {
   EXPECT_EQ(committed.size(), 2U) << "some before the commit, some after";
 }
 
-TEST(QueueSnapshot, FreesAFullDiskAsLongAsItIsSmallItself) {
-  Bench broker(with_short_log());
+TEST(QueueSnapshot, BeginsEarlyWhenAFullDiskAsksForIt) {
+  Bench broker;
   broker.enqueue("1");
-  const auto leased = broker.lease();
   broker.step(core::Room{false});
-  churn(broker, leased.at(0), 100);
-  broker.persist();
-  EXPECT_FALSE(broker.snapshot().empty());
-}
-
-TEST(QueueSnapshot, IsNotBegunOnAFullDiskThatItWouldNotFitOn) {
-  Bench broker(with_short_log());
-  for (int i = 0; i < 5; ++i) broker.enqueue("1");
-  const auto leased = broker.lease();
-  broker.step(core::Room{false});
-  churn(broker, leased.at(0), 100);
   broker.persist();
   EXPECT_TRUE(broker.snapshot().empty());
-  broker.step(core::Room{true});
+  broker.step(core::Room{false, core::SnapshotRetry{{}, false, true}});
   broker.persist();
   EXPECT_FALSE(broker.snapshot().empty());
 }

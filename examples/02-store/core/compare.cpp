@@ -15,6 +15,16 @@ bool Store::has_same_copies(core::NodeId node) const {
          (found != neighbours_.end() && found->second.said.copies == fingerprint_);
 }
 
+/// A node that keeps changing while a majority agrees is probably catching up. It has no write that a
+/// quorum acknowledged and this node lacks, so a scan can wait, and would only crowd a slow link.
+bool Store::is_catching_up(const Neighbour& neighbour) const {
+  const auto equal = std::ranges::count_if(config_.members, [&](const core::Peer& member) {
+    return hears(member.id) && has_same_copies(member.id);
+  });
+  return static_cast<std::uint64_t>(equal) >= majority() &&
+         now_ < neighbour.changed_at + std::chrono::milliseconds(config_.silence_ms);
+}
+
 /// One scan runs at a time, so that an empty disk receives each entry once. While clients write,
 /// fingerprints nearly always differ, so every chunk postpones the next scan by a heartbeat. A
 /// difference from an idle node is real, and is examined without that delay.
@@ -34,6 +44,7 @@ void Store::start_scan(core::NodeId node, bool is_idle, Ready& ready) {
   if (has_same_copies(node)) return neighbour.compared_to.clear();
   const bool has_news = is_idle && neighbour.said.copies != neighbour.scanned_copies;
   if (scan_ || !hears(node) || (now_ < neighbour.compare_at && !has_news)) return;
+  if (is_catching_up(neighbour)) return;
   neighbour.scanned_copies = neighbour.said.copies;
   neighbour.compare_at = now_;
   scan_ = Scan{node, {}, {}};
@@ -56,6 +67,13 @@ void Store::continue_scan(Ready& ready) {
   scan_->after = list.after;
   scan_->deadline = now_ + std::chrono::milliseconds(config_.silence_ms);
   tell(scan_->node, std::move(list), ready);
+}
+
+/// On a slow link, a chunk takes longer than its timeout. While its entries still arrive, a second
+/// request would only queue copies behind them.
+void Store::extend_scan(core::NodeId from) {
+  if (!scan_ || scan_->node != from || !scan_->deadline) return;
+  scan_->deadline = now_ + std::chrono::milliseconds(config_.silence_ms);
 }
 
 /// Leaves a gap in which another node gets its turn.

@@ -38,6 +38,7 @@ void Store::on_heartbeat(core::NodeId from, const Heartbeat& heartbeat, Ready& r
   if (is_rolled_back()) return;
   Neighbour& neighbour = neighbours_[from];
   const bool is_idle = neighbour.said.copies == heartbeat.copies;
+  if (!is_idle) neighbour.changed_at = now_;
   neighbour.said = heartbeat;
   neighbour.heard_at = now_;
   see_epoch(heartbeat.epoch);

@@ -105,7 +105,8 @@ std::optional<Refusal> Store::refusal_of(const Entry& entry, Level level) const 
   if (entry.version.epoch > epoch_) return Refusal::no_leader;  // this one was deposed
   if (role_ != Role::leader) return refusal_of(entry.key, Level::one);
   if (const auto reason = refusal_of(entry.key, std::min(level, Level::quorum))) return reason;
-  if (!room_ || disks_with_room() < nodes_needed(level)) return Refusal::no_room;
+  const bool lacks_room = !room_ || disks_with_room() < nodes_needed(level);
+  if (lacks_room && !deletes_a_value(entry)) return Refusal::no_room;
   if (is_disk_behind()) return Refusal::too_busy;
   const auto own = copies_.find(entry.key);
   const std::uint64_t before = own == copies_.end() ? 0 : size_of(own->second);

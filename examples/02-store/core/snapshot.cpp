@@ -9,15 +9,19 @@
 
 namespace store {
 
-/// On a full disk a snapshot frees space, if there is still enough for it.
 bool Store::is_snapshot_due() const {
-  if (snapshot_ || (!room_ && stored_bytes_ > config_.snapshot_bytes)) return false;
-  return log_bytes_ >= config_.snapshot_bytes + stored_bytes_;
+  return !snapshot_ && log_growth_.is_snapshot_due(config_.snapshot_bytes + stored_bytes_);
+}
+
+void Store::on_room(const core::Room& room, Ready& ready) {
+  room_ = room.available;
+  if (log_growth_.on_room(room, journal_.last_bulk_write())) snapshot_.reset();
+  if (is_snapshot_due()) begin_snapshot(ready);
 }
 
 void Store::begin_snapshot(Ready& ready) {
   snapshot_ = Snapshot{journal_.last_persisted(), {}};
-  log_bytes_ = 0;
+  log_growth_.begin_snapshot();
   journal_.write_bulk(core::WriteKind::begin, {}, ready);
   if (founding_) journal_.write_bulk(core::WriteKind::chunk, {*founding_}, ready);
   journal_.write_bulk(core::WriteKind::chunk, {Promise{epoch_, positions_}}, ready);

@@ -21,7 +21,7 @@ void Store::step(const core::Now& now, const Input& input, Ready& ready) noexcep
                    handle({request.session, request.request}, request.command, ready);
                  },
                  [&](const core::Persisted& persisted) { on_persisted(persisted, ready); },
-                 [&](const core::Room& room) { room_ = room.available; },
+                 [&](const core::Room& room) { on_room(room, ready); },
                  [&](const core::Timeout&) {
                    if (now_ >= beat_at_) beat(ready);
                  },
@@ -44,7 +44,7 @@ void Store::on_start(const core::Now& now, const core::Start<Protocol>& start, R
   for (const core::Write<Protocol>& write : start.recovered.log) {
     for (const Record& record : write.records) {
       take(record);
-      log_bytes_ += size_of(record);
+      log_growth_.add(size_of(record));
     }
   }
   // A node that missed an election holds entries of an epoch that it never promised.
@@ -71,6 +71,7 @@ void Store::on_receive(core::NodeId from, const Message& message, Ready& ready) 
   } else if (std::holds_alternative<Ask>(message)) {
     return;  // its first heartbeat may reveal that this disk was rolled back
   }
+  if (std::holds_alternative<Repair>(message)) extend_scan(from);
   on_message(from, message, ready);
 }
 
@@ -99,7 +100,7 @@ std::optional<core::Instant> Store::next_timeout() const {
 
 /// Writes the record down. When it is on the disk this node has it, and sends the letter.
 void Store::save(const Record& record, std::optional<Letter> letter, Ready& ready) {
-  log_bytes_ += size_of(record);
+  log_growth_.add(size_of(record));
   if (unsaved_bytes_ == 0) disk_progress_at_ = now_;
   unsaved_bytes_ += size_of(record);
   journal_.write({record}, ready);

@@ -22,6 +22,7 @@
 
 #include "core/contract.hpp"
 #include "core/journal.hpp"
+#include "core/log_growth.hpp"
 #include "messages.hpp"
 
 namespace store {
@@ -43,6 +44,7 @@ class Store {
   std::optional<core::Instant> next_timeout() const;
   std::uint64_t digest() const;
   core::Violation check_invariants(bool full) const;
+  static bool retries_snapshots() { return true; }
 
   // The state, for those who show or judge it.
   const Config& config() const { return config_; }
@@ -92,6 +94,7 @@ class Store {
   struct Neighbour {
     Heartbeat said;
     core::Instant heard_at;
+    core::Instant changed_at;          // when its fingerprint last changed
     std::string compared_to;           // the key up to which their copies were compared
     core::Instant compare_at;          // the next scan starts no earlier
     std::uint64_t scanned_copies = 0;  // its fingerprint when the last scan started
@@ -121,6 +124,9 @@ class Store {
   void take(const Record& record);
   void take_entry(const Entry& entry);
   bool is_disk_behind() const { return unsaved_bytes_ >= config_.max_unsaved_bytes; }
+  bool deletes_a_value(const Entry& entry) const {
+    return !entry.value && copy_of(entry.key).value;
+  }
   bool can_save() const { return room_ && !is_disk_behind(); }
   bool lacks(const Entry& entry) const { return copy_of(entry.key).version < entry.version; }
 
@@ -173,6 +179,8 @@ class Store {
   // compare.cpp
   void start_scan(core::NodeId node, bool is_idle, Ready& ready);
   void continue_scan(Ready& ready);
+  bool is_catching_up(const Neighbour& neighbour) const;
+  void extend_scan(core::NodeId from);
   void end_scan();
   void on_chunk_done(core::NodeId from, const Compare& done, Ready& ready);
   void on_compare(core::NodeId from, const Compare& compare, Ready& ready);
@@ -186,6 +194,7 @@ class Store {
 
   // snapshot.cpp
   bool is_snapshot_due() const;
+  void on_room(const core::Room& room, Ready& ready);
   void begin_snapshot(Ready& ready);
   void go_on_with_snapshot(Ready& ready);
 
@@ -231,7 +240,7 @@ class Store {
   core::Instant disk_progress_at_;  // when it last completed a write, or was idle
   core::Journal<Protocol, Saved> journal_;
   std::uint64_t unsaved_bytes_ = 0;
-  std::uint64_t log_bytes_ = 0;  // about, since the last snapshot
+  core::LogGrowth log_growth_;
   std::optional<Snapshot> snapshot_;
 
   std::optional<Scan> scan_;

@@ -18,6 +18,7 @@ std::uint64_t Store::digest() const {
   for (const auto& [node, neighbour] : neighbours_) {
     digest.add(node).add(wire::encode(neighbour.said)).add(neighbour.heard_at);
     digest.add(neighbour.compared_to).add(neighbour.compare_at).add(neighbour.scanned_copies);
+    digest.add(neighbour.changed_at);
   }
   for (const auto& [number, operation] : operations_) {
     digest.add(number).add(std::uint64_t{operation.writes}).add(operation.nodes_needed);
@@ -35,7 +36,8 @@ std::uint64_t Store::digest() const {
     digest.add(after).add(wire::encode(saved.record));
     if (saved.letter) digest.add(saved.letter->to).add(wire::encode(saved.letter->message));
   }
-  digest.add(log_bytes_).add(disk_progress_at_).add(std::uint64_t{is_stalled_});
+  digest.add(disk_progress_at_).add(std::uint64_t{is_stalled_});
+  log_growth_.add_to(digest);
   if (disk_fault_) digest.add(std::uint64_t{static_cast<std::uint8_t>(*disk_fault_)});
   const auto add_position = [&](const Position& at) {
     digest.add(at.incarnation).add(at.run).add(at.recovered).add(at.acknowledged);

@@ -143,7 +143,8 @@ net::HttpResponse refused(Refusal why, const Version& at_least, Epoch epoch) {
     case Refusal::too_large:
       return no(413,
                 "The value exceeds 1 MiB, or the store would exceed 256 MiB. Nothing was changed. "
-                "Send a smaller value or delete some keys.");
+                "Send a smaller value, or delete keys that have values. Each deleted key stays as "
+                "a tombstone, even if it never existed; only a new store has no tombstones.");
     case Refusal::invalid:
       return no(400, "The key is empty or too long. Nothing was changed.");
   }

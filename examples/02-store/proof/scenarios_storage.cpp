@@ -123,6 +123,34 @@ void lose_chunk_replies(Scenario& s) {
   expect_caught_up(s);
 }
 
+/// Each entry takes a heartbeat to arrive, so the chunk takes longer than its timeout.
+void catch_up_slowly(Scenario& s) {
+  s.config().max_piece_keys = 20;
+  s.config().max_piece_bytes = 20 * entry_bytes;
+  miss_twelve_keys(s);
+  const auto is_slow = [](const Scenario::Packet& packet) {
+    const auto* compare = std::get_if<Compare>(&packet.message);
+    const bool ends_chunk = compare != nullptr && compare->step == CompareStep::done;
+    return packet.to == 1 && (Scenario::is<Repair>(packet) || ends_chunk);
+  };
+  s.use_network("the link to node 1 became slow",
+                [=](const auto& packet) { return is_slow(packet) ? 0 : 1; });
+  s.mark();
+  s.boot(1);
+  s.wait(Scenario::heartbeat);
+  std::vector<Scenario::Packet> link;
+  std::ranges::copy_if(s.packets(), std::back_inserter(link), is_slow);
+  s.mark();
+  for (const Scenario::Packet& packet : link) {
+    s.deliver({packet});
+    s.wait(Scenario::heartbeat);
+  }
+  expect_caught_up(s);
+  expect_repairs(s, 0);
+  s.expect("the number of chunks requested from node 1",
+           s.count<Compare>(2, 1) + s.count<Compare>(3, 1), 0);
+}
+
 void wait_for_the_disk(Scenario& s) {
   s.config().max_piece_bytes = 2 * entry_bytes;
   miss_twelve_keys(s);
@@ -239,17 +267,16 @@ void keep_the_epoch(Scenario& s) {
   s.ask(1, put_photo("lake.jpg"), "written");
 }
 
-/// A snapshot needs space before it frees any, so only a small one is written.
-void compact_on_a_full_disk(Scenario& s, std::uint32_t snapshot_bytes, std::uint64_t entries) {
-  s.config().snapshot_bytes = snapshot_bytes;
+/// Only the disk knows whether a snapshot fits, so the core tries.
+void compact_on_a_full_disk(Scenario& s) {
+  s.config().snapshot_bytes = 2 * entry_bytes;
   s.launch();
   write_entry(s, 1, 0);
-  s.stall_disk(1);
-  s.request(1, sized_put(0));
+  write_entry(s, 1, 1);
   s.set_disk_full(1, true);
-  s.sync(1, core::Lane::control);
-  s.resume_disk(1);
-  s.expect("the number of entries in the log", log_bytes_on(s) / entry_bytes, entries);
+  s.ask(1, Delete{"missing"}, "no_room");
+  s.ask(1, Delete{sized_put(0).key}, "written");
+  s.expect("the number of bytes in the log", log_bytes_on(s), std::uint64_t{0});
 }
 
 }  // namespace
@@ -265,6 +292,7 @@ Topic anti_entropy_topic() {
            {"three of twelve keys are stale", 3, repair_only_stale_keys},
            {"no chunk is confirmed", 3, lose_chunk_replies},
            {"the stale node's disk is slow", 3, wait_for_the_disk},
+           {"the stale node's link is slow", 3, catch_up_slowly},
            {"only node 3 replies", 5, [](Scenario& s) { try_another_peer(s, 3); }},
            {"only node 5 replies", 5, [](Scenario& s) { try_another_peer(s, 5); }},
            {"clients keep writing", 3, pace_scans}}};
@@ -281,10 +309,7 @@ Topic snapshots_topic() {
        {"500 bytes are stored, with --snapshot-bytes 1001", 1,
         [](Scenario& s) { compact(s, 1'001, 201, 3); }},
        {"a snapshot replaces a vote", 1, keep_the_epoch},
-       {"a full disk has space for a small snapshot", 1,
-        [](Scenario& s) { compact_on_a_full_disk(s, entry_bytes, 0); }},
-       {"a full disk has no space for a large snapshot", 1,
-        [](Scenario& s) { compact_on_a_full_disk(s, entry_bytes - 1, 2); }}}};
+       {"a delete frees a full disk", 1, compact_on_a_full_disk}}};
   constexpr std::uint32_t snapshot_writes = 6;  // begin, cluster, epoch, two entries, commit
   for (std::uint32_t syncs = 0; syncs <= snapshot_writes; ++syncs) {
     topic.cases.push_back({"a write completes during a snapshot", 1,

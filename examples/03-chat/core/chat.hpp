@@ -33,6 +33,7 @@ class Chat {
   core::Violation check_invariants(bool full) const {
     return std::visit([&](const auto& role) { return role.check(full); }, role_);
   }
+  static bool retries_snapshots() { return true; }
 
   // For those who show or judge it: null on the others.
   const Rooms* broker() const { return std::get_if<Rooms>(&role_); }

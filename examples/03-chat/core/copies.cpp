@@ -35,9 +35,11 @@ void Sessions::on_news(const News& news, Ready& ready) {
     for (auto& [session, reader] : copy.readers) reader.next = 0;  // what it has, counts no more
   }
   copy.history.drop_before(news.first);
+  const Number before = copy.history.last();
   for (const Message& message : news.messages) {
     if (message.number == copy.history.last() + 1) copy.history.add(message);
   }
+  if (before < copy.history.last() && before < copy.whole_at) joins_wait_until_ = new_deadline();
   close_those_left_behind(copy, ready);
   serve(copy, ready);
   if (copy.history.last() < news.last) report_soon();

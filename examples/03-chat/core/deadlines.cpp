@@ -1,4 +1,5 @@
 // How a server notices that the broker is not responding, and ends the requests that wait for it.
+#include <algorithm>
 #include <chrono>
 
 #include "commands.hpp"
@@ -37,7 +38,7 @@ void Sessions::expire_requests(Ready& ready) {
   }
   for (const auto& [room, copy] : copies_) {
     for (const auto& [session, reader] : copy.readers) {
-      if (!reader.joining || now_ < reader.joining->deadline) continue;
+      if (!reader.joining || now_ < std::max(reader.joining->deadline, joins_wait_until_)) continue;
       answer({session, reader.joining->request}, Refused{room, {}, Refusal::no_broker}, ready);
       closing.insert(session);
     }

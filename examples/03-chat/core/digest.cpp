@@ -25,7 +25,7 @@ void Rooms::add_to(core::Digest& digest) const {
   for (const Reset& reset : resets_) digest.add(reset.write).add(wire::encode(reset.opened));
   for (const auto& [id, disk] : server_disks_) digest.add(id).add(disk);
   for (const auto& [id, batch] : batches_) {
-    digest.add(id).add(batch.room).add(batch.last).add(batch.retry_at);
+    digest.add(id).add(batch.room).add(batch.last).add(batch.bytes).add(batch.sent_at);
   }
   for (const auto& [name, room] : rooms_) {
     add(digest.add(name), room.history);
@@ -43,13 +43,14 @@ void Rooms::add_to(core::Digest& digest) const {
   for (const auto& held : journal_.held()) {
     digest.add(wire::encode(held.word.message)).add(held.word.server).add(held.word.question);
   }
-  digest.add(kept_bytes_).add(log_bytes_).add(std::uint64_t{snapshot_.has_value()});
+  digest.add(kept_bytes_).add(std::uint64_t{snapshot_.has_value()});
+  log_growth_.add_to(digest);
   if (snapshot_) digest.add(snapshot_->covers).add(snapshot_->room).add(snapshot_->number);
 }
 
 void Sessions::add_to(core::Digest& digest) const {
   digest.add(incarnation_).add(last_question_).add(reports_).add(reported_at_).add(report_at_);
-  digest.add(broker_seen_at_.value_or(core::Instant()));
+  digest.add(broker_seen_at_.value_or(core::Instant())).add(joins_wait_until_);
   for (const auto& [id, session] : sessions_) {
     digest.add(id).add(std::uint64_t{session.is_slow}).add(session.second);
     digest.add(std::uint64_t{session.says}).add(std::uint64_t{session.rooms.size()});

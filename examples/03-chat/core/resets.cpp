@@ -65,7 +65,7 @@ void Rooms::take_opened(const Opened& opened) {
   }
   const std::uint64_t freed = history_of(*opened.room).bytes();
   kept_bytes_ -= freed;
-  log_bytes_ += freed;  // the next snapshot reclaims them
+  log_growth_.add(freed);  // the next snapshot reclaims them
   rooms_.erase(*opened.room);
   room_logs_[*opened.room] = opened.log;
 }

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <chrono>
-#include <ranges>
 
 #include "core/overloaded.hpp"
 #include "presence.hpp"
@@ -19,7 +18,7 @@ void Rooms::step(const core::Now& now, const Input& input, Ready& ready) {
                  },
                  [&](const core::Request<Protocol>& request) { on_request(request, ready); },
                  [&](const core::Persisted& persisted) { on_persisted(persisted, ready); },
-                 [&](const core::Room& space) { has_space_ = space.available; },
+                 [&](const core::Room& space) { on_space(space, ready); },
                  [](const auto&) {},  // clients go to the servers, and it loads nothing
              },
              input);
@@ -33,10 +32,11 @@ void Rooms::on_start(const core::Start<Protocol>& start, Ready& ready) {
   for (const core::Write<Protocol>& write : start.recovered.log) {
     for (const Record& record : write.records) {
       take(record);
-      if (const auto* message = std::get_if<Message>(&record)) log_bytes_ += size_of(*message);
+      if (const auto* message = std::get_if<Message>(&record)) log_growth_.add(size_of(*message));
     }
   }
   if (log_ == 0 || config_.restored.value_or(false)) begin_reset({}, ready);
+  if (is_snapshot_due()) begin_snapshot(ready);
   ready.peers.emplace();  // the servers connect to it
 }
 
@@ -118,7 +118,7 @@ void Rooms::save(core::NodeId server, const Forward& forward, const Say& say, Re
   const Message message{say.room,     ++room.last_given, say.id,
                         forward.name, say.text,          static_cast<std::uint32_t>(at.count())};
   room.numbers[say.id] = message.number;
-  log_bytes_ += size_of(message);
+  log_growth_.add(size_of(message));
   journal_.write({message}, ready);
   journal_.hold({message, server, forward.question});
 }
@@ -130,20 +130,21 @@ void Rooms::on_persisted(const core::Persisted& persisted, Ready& ready) {
     return;
   }
   journal_.persisted(persisted.seq);
-  std::set<std::string> changed;
+  std::map<std::string, Number> changed;  // with each room's first new message
   while (const auto saved = journal_.next()) {
     const Message& message = saved->message;
     take_message(message);
-    changed.insert(message.room);
+    changed.emplace(message.room, message.number);
     const Answer answer{saved->question, Said{message.room, message.id, message.number}};
     ready.messages.push_back({saved->server, core::Lane::control, answer});
   }
   // ANCHOR: fan-out
   for (auto& [id, server] : servers_) {
     std::uint64_t budget = config_.news_bytes;
-    for (const std::string& room : changed) {
+    for (const auto& [room, first] : changed) {
       const auto followed = server.rooms.find(room);
-      if (followed != server.rooms.end()) send_news(id, room, followed->second, budget, ready);
+      if (followed == server.rooms.end() || is_catching_up(id, followed->second, first)) continue;
+      send_news(id, room, followed->second, budget, ready);
     }
   }
   // ANCHOR_END: fan-out
@@ -199,7 +200,8 @@ void Rooms::on_report(core::NodeId from, const Report& report, Ready& ready) {
     server.rooms[follow.room] = {last, follow.people};
   }
   if (is_batch_in_flight(from)) return;
-  std::uint64_t budget = config_.news_bytes;
+  const std::uint64_t limit = next_batch_bytes(from);
+  std::uint64_t budget = limit;
   for (const Follow& follow : report.rooms) {
     Followed& followed = server.rooms.at(follow.room);
     const bool lacks_messages = followed.sent < history_of(follow.room).last();
@@ -211,33 +213,10 @@ void Rooms::on_report(core::NodeId from, const Report& report, Ready& ready) {
     if (fingerprint_of(presence) == follow.presence) continue;
     ready.messages.push_back({from, core::Lane::control, presence});
   }
-  constexpr std::uint64_t large_batch_bytes = 256 << 10;  // a smaller batch is cheap to repeat
-  if (config_.news_bytes - budget >= large_batch_bytes) note_batch(from, ready);
+  note_batch(from, limit - budget, ready);
 }
 
-void Rooms::note_batch(core::NodeId to, const Ready& ready) {
-  const core::Instant retry_at = now_.mono + std::chrono::milliseconds(config_.ask_again_ms);
-  for (const core::Send<Protocol>& sent : std::views::reverse(ready.messages)) {
-    const News* news = std::get_if<News>(&sent.message);
-    if (news == nullptr || news->messages.empty()) continue;
-    batches_[to] = {news->room, news->messages.back().number, retry_at};
-    return;
-  }
-}
-
-/// A report that was sent before the batch arrived asks for the same messages again. Every repeated
-/// batch would cause another such report, until the server received little else than duplicates.
-bool Rooms::is_batch_in_flight(core::NodeId to) const {
-  const auto batch = batches_.find(to);
-  if (batch == batches_.end() || now_.mono >= batch->second.retry_at) return false;
-  const auto& reported = servers_.at(to).rooms;
-  const auto room = reported.find(batch->second.room);
-  return room != reported.end() && room->second.sent < batch->second.last;
-}
-
-/// A whole room at once, since people wait for it. But a server that has just started lacks all of
-/// its rooms: what is beyond the `budget`, in bytes, its next report asks for, and so it does for
-/// what is lost on the way.
+/// The server's next report asks for what is beyond the `budget`, in bytes, or is lost on the way.
 void Rooms::send_news(core::NodeId to, const std::string& room, Followed& followed,
                       std::uint64_t& budget, Ready& ready) {
   const History& history = history_of(room);

@@ -2,6 +2,7 @@
 // lack: messages, and who is there.
 //
 //   rooms.cpp      what servers say to it, and what it says to them
+//   batches.cpp    how much history a server gets at a time
 //   resets.cpp     deleted rooms, and a disk that is new or restored
 //   snapshot.cpp   how the log on disk stays short
 //
@@ -21,6 +22,7 @@
 #include "core/contract.hpp"
 #include "core/digest.hpp"
 #include "core/journal.hpp"
+#include "core/log_growth.hpp"
 #include "core/prng.hpp"
 #include "history.hpp"
 #include "messages.hpp"
@@ -66,7 +68,8 @@ class Rooms {
   struct Batch {
     std::string room;
     Number last = 0;
-    core::Instant retry_at;
+    std::uint64_t bytes = 0;
+    core::Instant sent_at;
   };
 
   /// On its way to the disk, and who wants to know when it is there.
@@ -109,11 +112,16 @@ class Rooms {
   void on_report(core::NodeId from, const Report& report, Ready& ready);
   void send_news(core::NodeId to, const std::string& room, Followed& followed,
                  std::uint64_t& budget, Ready& ready);
-  void note_batch(core::NodeId to, const Ready& ready);
-  bool is_batch_in_flight(core::NodeId to) const;
   const History& history_of(const std::string& room) const;
   bool is_silent(const Server& server) const;
   bool knows_who_is_there() const;
+
+  // batches.cpp
+  std::uint64_t next_batch_bytes(core::NodeId to) const;
+  void note_batch(core::NodeId to, std::uint64_t bytes, const Ready& ready);
+  bool has_arrived(core::NodeId to, const Batch& batch) const;
+  bool is_batch_in_flight(core::NodeId to) const;
+  bool is_catching_up(core::NodeId server, const Followed& followed, Number first_new) const;
 
   // resets.cpp
   void on_request(const core::Request<Protocol>& request, Ready& ready);
@@ -127,6 +135,7 @@ class Rooms {
 
   // snapshot.cpp
   bool is_snapshot_due() const;
+  void on_space(const core::Room& space, Ready& ready);
   void begin_snapshot(Ready& ready);
   void go_on_with_snapshot(Ready& ready);
   const Message* next_to_save() const;
@@ -148,7 +157,7 @@ class Rooms {
   std::deque<Reset> resets_;
   bool has_space_ = true;
   std::uint64_t kept_bytes_ = 0;  // about, of all rooms
-  std::uint64_t log_bytes_ = 0;   // about, since the last snapshot
+  core::LogGrowth log_growth_;
   std::optional<Snapshot> snapshot_;
 };
 

@@ -140,6 +140,7 @@ class Sessions {
   core::Instant reported_at_;
   core::Instant report_at_;  // the next
   std::optional<core::Instant> broker_seen_at_;
+  core::Instant joins_wait_until_;  // no join expires while history is still arriving
 };
 
 }  // namespace chat

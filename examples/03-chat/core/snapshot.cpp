@@ -10,15 +10,19 @@
 
 namespace chat {
 
-/// On a full disk a snapshot frees space, if there is still enough for it.
 bool Rooms::is_snapshot_due() const {
-  if (snapshot_ || (!has_space_ && kept_bytes_ > config_.snapshot_bytes)) return false;
-  return log_bytes_ >= config_.snapshot_bytes + kept_bytes_;
+  return !snapshot_ && log_growth_.is_snapshot_due(config_.snapshot_bytes + kept_bytes_);
+}
+
+void Rooms::on_space(const core::Room& space, Ready& ready) {
+  has_space_ = space.available;
+  if (log_growth_.on_room(space, journal_.last_bulk_write())) snapshot_.reset();
+  if (is_snapshot_due()) begin_snapshot(ready);
 }
 
 void Rooms::begin_snapshot(Ready& ready) {
   snapshot_ = Snapshot{journal_.last_persisted(), {}, 0, false};
-  log_bytes_ = 0;
+  log_growth_.begin_snapshot();
   journal_.write_bulk(core::WriteKind::begin, {}, ready);
   std::vector<Record> logs{Opened{log_}};
   for (const auto& [room, log] : room_logs_) logs.emplace_back(Opened{log, room});

@@ -102,6 +102,35 @@ TEST_F(ChatBroker, RepeatsALargeBatchOnlyAfterATimeout) {
   EXPECT_TRUE(gets_news(1));  // the batch has arrived
 }
 
+TEST_F(ChatBroker, SendsHistoryOnceOverASlowLinkAndInFewBatchesOverAFastLink) {
+  step(broker_.start(Config{.self = core::NodeId{1}, .members = {}}, 1));
+  constexpr Number messages = 1'000;
+  for (Number i = 0; i < messages; ++i) {
+    receive(Forward{1, "Ann", Say{"alps", std::to_string(i), 0, std::string(4'000, 'x')}});
+  }
+  sync();
+  std::uint64_t count = 0;
+  // The server reports every 20 ms. A batch counts when its last message has crossed the link.
+  const auto transfer = [&](std::int64_t ms_per_message) {
+    std::deque<std::pair<core::Instant, Number>> link;
+    std::uint64_t batches = 0;
+    for (Number last = 0; last < messages; now_.mono += std::chrono::milliseconds(20)) {
+      for (; !link.empty() && link[0].first <= now_.mono; link.pop_front()) last = link[0].second;
+      const Ready ready = receive(Report{1, ++count, {{"alps", position().log, last, {}, 0}}});
+      const News* news =
+          ready.messages.empty() ? nullptr : std::get_if<News>(&ready.messages[0].message);
+      if (news == nullptr) continue;
+      const std::chrono::milliseconds takes(ms_per_message * std::ssize(news->messages));
+      EXPECT_TRUE(link.empty()) << "a batch queues behind its own copy";
+      link.emplace_back(now_.mono + takes, news->messages.back().number);
+      ++batches;
+    }
+    return batches;
+  };
+  EXPECT_LE(transfer(0), 4U);
+  EXPECT_GT(transfer(16), 16U);  // 2 Mbit/s
+}
+
 TEST_F(ChatBroker, AcknowledgesADeletionOnlyWhenItIsDurable) {
   say("before");
   EXPECT_TRUE(delete_room().replies.empty());

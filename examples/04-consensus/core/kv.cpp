@@ -39,6 +39,11 @@ Answer KeyValue::apply(const Operation& operation) {
   return std::visit([this](const auto& asked) { return on(asked); }, operation);
 }
 
+bool KeyValue::frees_data(const Operation& operation) const {
+  const Delete* deletion = std::get_if<Delete>(&operation);
+  return deletion != nullptr && std::holds_alternative<Found>(ask({deletion->key}));
+}
+
 Answer KeyValue::ask(const Query& query) const {
   const auto found = values_.find(query.key);
   if (found == values_.end()) return Missing{};

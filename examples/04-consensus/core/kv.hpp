@@ -143,6 +143,8 @@ class KeyValue {
 
   Answer apply(const Operation& operation);
   Answer ask(const Query& query) const;
+  /// Optional in a state machine: a leader with a full disk accepts only these operations.
+  bool frees_data(const Operation& operation) const;
 
   /// The whole state. Payloads are shared, not copied.
   std::vector<Piece> pieces() const;

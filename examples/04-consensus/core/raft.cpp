@@ -32,7 +32,7 @@ void Raft::step(const core::Now& now, const Input& input, Ready& ready) noexcept
                  [&](const core::Request<Protocol>& request) { on_request(now, request, out); },
                  [&](const core::Closed& closed) { on_closed(now, closed.session, out); },
                  [&](const core::Persisted& persisted) { on_persisted(now, persisted, out); },
-                 [&](const core::Room& room) { room_ = room.available; },
+                 [&](const core::Room& room) { on_room(room); },
                  [&](const core::Timeout&) { on_timeout(now, out); },
                  [](const core::Backlog&) {},           // a client gets no more than it asked for
                  [](const core::Loaded<Protocol>&) {},  // it loads nothing

@@ -35,6 +35,7 @@
 
 #include "core/contract.hpp"
 #include "core/journal.hpp"
+#include "core/log_growth.hpp"
 #include "core/prng.hpp"
 #include "log.hpp"
 #include "membership.hpp"
@@ -60,6 +61,7 @@ class Raft {
   std::optional<core::Instant> next_timeout() const;
   std::uint64_t digest() const;
   core::Violation check_invariants(bool full) const;
+  static bool retries_snapshots() { return true; }
 
   // The state, for those who show or judge it.
   const Config& config() const { return config_; }
@@ -330,6 +332,7 @@ class Raft {
   // snapshot.cpp
   bool is_receiving() const;
   bool snapshot_is_due() const;
+  void on_room(const core::Room& room);
   void save_snapshot(Decisions& out);
   void save_next_piece(Decisions& out);
   void finish_saving();
@@ -337,7 +340,7 @@ class Raft {
   void on_bulk_persisted(const core::Now& now, core::WriteSeq seq, Decisions& out);
   void send_snapshot(core::NodeId to, Decisions& out);
   void send_piece(core::NodeId to, Decisions& out);
-  void repeat_lost_pieces(const core::Now& now, Decisions& out);
+  void probe_transfers(const core::Now& now, Decisions& out);
   void on_snapshot_received(const core::Now& now, core::NodeId from,
                             const SnapshotReceived& received, Decisions& out);
   void on_install_snapshot(const core::Now& now, core::NodeId from, const InstallSnapshot& piece,
@@ -430,7 +433,7 @@ class Raft {
   std::map<Index, core::WriteSeq> written_at_;  // which write holds the entries from there on
 
   // Snapshots.
-  std::uint64_t log_bytes_ = 0;    // about, since the last was cut
+  core::LogGrowth log_growth_;
   std::uint64_t saved_bytes_ = 0;  // about, of the last
   Index droppable_ = 0;            // entries up to here are saved, and can leave memory
   core::Instant next_drop_;        // of more such entries

@@ -23,12 +23,12 @@ void add(core::Digest& digest, const Sessions& sessions) {
 
 void add(core::Digest& digest, const Sending& sending) {
   digest.add(sending.snapshot.last_included_index).add(sending.begin);
-  digest.add(std::uint64_t{sending.heartbeats});
+  digest.add(std::uint64_t{sending.heartbeats}).add(std::uint64_t{sending.is_probed});
 }
 
 void add(core::Digest& digest, const Saving& saving) {
   digest.add(saving.snapshot.last_included_index).add(saving.covers);
-  digest.add(saving.written).add(saving.commit);
+  digest.add(saving.bytes).add(saving.commit);
 }
 
 void add(core::Digest& digest, const Receiving& receiving) {
@@ -116,7 +116,8 @@ std::uint64_t Raft::digest() const {
     digest.add(after).add(letter.to).add(wire::encode(letter.message));
   }
   for (const auto& [index, write] : written_at_) digest.add(index).add(write);
-  digest.add(journal_.last_bulk_write()).add(log_bytes_).add(saved_bytes_);
+  digest.add(journal_.last_bulk_write()).add(saved_bytes_);
+  log_growth_.add_to(digest);
   if (droppable_ > log_.base_index()) digest.add(droppable_).add(next_drop_);
   if (saving_) add(digest, *saving_);
   if (receiving_) add(digest, *receiving_);

@@ -111,7 +111,7 @@ void Raft::append(const core::Now& now, Payload payload, Decisions& out) {
 
 void Raft::send_heartbeats(const core::Now& now, Decisions& out) {
   heartbeat_deadline_ = now.mono + std::chrono::milliseconds(config_.heartbeat_ms);
-  repeat_lost_pieces(now, out);
+  probe_transfers(now, out);
   notify_removed(now, out);
   complete_founding(now, out);
   begin_round(now, out);
@@ -246,7 +246,7 @@ void Raft::commit(Index index, Decisions& out) {
 void Raft::apply_committed(Decisions& out) {
   while (last_applied_ < commit_index_) {
     const Entry& entry = log_.at(++last_applied_);
-    log_bytes_ += size_of(entry);
+    log_growth_.add(size_of(entry));
     answer_proposals(last_applied_, apply(last_applied_, entry.payload), out);
   }
 }

@@ -7,6 +7,15 @@
 
 namespace raft {
 
+namespace {
+
+bool frees_data(const auto& machine, const Operation& operation) {
+  if constexpr (requires { machine.frees_data(operation); }) return machine.frees_data(operation);
+  return false;
+}
+
+}  // namespace
+
 void Raft::handle(const core::Now& now, const Caller& caller, const Command& command,
                   Decisions& out) {
   const ClientQuery* query = std::get_if<ClientQuery>(&command);
@@ -30,7 +39,8 @@ std::optional<Refusal> Raft::refusal_of(const Command& command) const {
     const bool is_numbered = !request->once || request->once->sequence > 0;
     if (!is_numbered || !is_valid(request->operation, config_.machine)) return Refusal::invalid;
   }
-  const bool grows = request != nullptr || std::holds_alternative<OpenSession>(command);
+  const bool grows = request != nullptr ? !frees_data(machine_, request->operation)
+                                        : std::holds_alternative<OpenSession>(command);
   if (grows && role_ == Role::leader && !room_) return Refusal::no_room;
   return {};
 }

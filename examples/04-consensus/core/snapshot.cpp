@@ -73,11 +73,18 @@ bool Raft::is_receiving() const {
 }
 
 /// When the log has grown by more than the last snapshot has, so what is written twice is bounded,
-/// and so is the disk. On a full disk a snapshot frees space, if there is still enough for it.
+/// and so is the disk.
 bool Raft::snapshot_is_due() const {
   if (saving_ || is_receiving()) return false;
-  if (!room_ && saved_bytes_ > config_.snapshot_bytes) return false;
-  return log_bytes_ >= config_.snapshot_bytes + saved_bytes_;
+  return log_growth_.is_snapshot_due(config_.snapshot_bytes + saved_bytes_);
+}
+
+/// If a received snapshot was abandoned, the leader's next chunk or probe restarts the transfer.
+void Raft::on_room(const core::Room& room) {
+  room_ = room.available;
+  if (!log_growth_.on_room(room, journal_.last_bulk_write())) return;
+  saving_.reset();
+  receiving_.reset();
 }
 
 void Raft::save_snapshot(Decisions& out) {
@@ -87,8 +94,7 @@ void Raft::save_snapshot(Decisions& out) {
       has_more ? core::WriteSeq{write_of(last_applied_ + 1).value - 1} : write_of(last_applied_);
   receiving_.reset();
   saving_ = Saving{cut_snapshot(), covers, 0, {}};
-  log_bytes_ = 0;
-  saved_bytes_ = 0;
+  log_growth_.begin_snapshot();
   journal_.write_bulk(core::WriteKind::begin, {}, out.ready);
 }
 
@@ -102,9 +108,8 @@ void Raft::save_next_piece(Decisions& out) {
   std::vector<Record> records;
   for (const SnapshotPart& part : piece) {
     records.push_back(record_of(part));
-    saved_bytes_ += size_of(part);
+    saving_->bytes += size_of(part);
   }
-  saving_->written += piece.size();
   journal_.write_bulk(core::WriteKind::chunk, std::move(records), out.ready);
 }
 
@@ -112,7 +117,9 @@ void Raft::save_next_piece(Decisions& out) {
 /// their number, because they stay in memory.
 void Raft::finish_saving() {
   const Index saved = saving_->snapshot.last_included_index;
+  saved_bytes_ = saving_->bytes;
   saving_.reset();
+  log_growth_.finish_snapshot();
   constexpr std::uint64_t max_kept_bytes = 64 << 20;
   Index base = saved;
   std::uint64_t bytes = 0;
@@ -185,20 +192,34 @@ void Raft::send_piece(core::NodeId to, Decisions& out) {
   Sending& sending = *progress_.at(to).sending;
   const Snapshot& snapshot = sending.snapshot;
   sending.heartbeats = 0;
+  sending.is_probed = false;
   out.ready.messages.push_back(
       {to, core::Lane::bulk,
        InstallSnapshot{current_term_, snapshot.last_included_index, snapshot.last_included_term,
                        sending.begin, snapshot.parts.empty(), sending.chunk}});
 }
 
-/// A time-out's worth of heartbeats is enough for any answer but the last, which waits for a disk.
+/// An unacknowledged chunk may be lost, or still crossing a slow link, where a copy would delay the
+/// next chunk. So the leader sends a probe behind it: an empty chunk that fits at no offset. The
+/// follower's reply says whether the chunk has arrived.
+///
 /// A transfer to a silent follower is abandoned, because its scan would save more and more values.
-void Raft::repeat_lost_pieces(const core::Now& now, Decisions& out) {
-  const std::uint32_t patience = config_.election_timeout_ms / config_.heartbeat_ms;
+void Raft::probe_transfers(const core::Now& now, Decisions& out) {
+  const std::uint32_t interval = config_.election_timeout_ms / config_.heartbeat_ms;
   for (auto& [node, progress] : progress_) {
     if (now.mono >= progress.heard_at + 10 * election_timeout()) progress.sending.reset();
-    if (!progress.sending || ++progress.sending->heartbeats <= patience) continue;
-    send_piece(node, out);
+    if (!progress.sending || ++progress.sending->heartbeats <= interval) continue;
+    Sending& sending = *progress.sending;
+    sending.heartbeats = 0;
+    sending.is_probed = true;
+    const Snapshot& snapshot = sending.snapshot;
+    out.ready.messages.push_back({node, core::Lane::bulk,
+                                  InstallSnapshot{current_term_,
+                                                  snapshot.last_included_index,
+                                                  snapshot.last_included_term,
+                                                  sending.begin + sending.chunk.size() + 1,
+                                                  false,
+                                                  {}}});
   }
 }
 
@@ -214,6 +235,7 @@ void Raft::on_snapshot_received(const core::Now& now, core::NodeId from,
     return send_snapshot(from, out);
   }
   const std::uint64_t end = sending.begin + sending.chunk.size();
+  if (received.next_offset < end && sending.is_probed) return send_piece(from, out);
   if (received.next_offset < end || sending.snapshot.parts.empty()) return;
   sending.begin = end;
   sending.chunk = next_chunk(sending.snapshot);
@@ -285,7 +307,7 @@ void Raft::install(const core::Now& now, Decisions& out) {
   Receiving received = *std::exchange(receiving_, {});
   const SnapshotHead& head = received.head;
   const Index last = head.last_included_index;
-  log_bytes_ = 0;
+  log_growth_ = {};
   saved_bytes_ = received.bytes;
   if (last > commit_index_) {
     if (log_.has(last, head.last_included_term)) {

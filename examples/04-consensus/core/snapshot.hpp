@@ -54,7 +54,7 @@ struct Snapshot {
 struct Saving {
   Snapshot snapshot;
   core::WriteSeq covers;  // of the log, when it is there
-  std::uint64_t written = 0;
+  std::uint64_t bytes = 0;
   core::WriteSeq commit;  // the write that makes it count; 0: not yet
 };
 
@@ -63,7 +63,8 @@ struct Sending {
   Snapshot snapshot;
   std::vector<SnapshotPart> chunk;  // in flight
   std::uint64_t begin = 0;          // of the parts that are on their way
-  std::uint32_t heartbeats = 0;     // since they were sent
+  std::uint32_t heartbeats = 0;     // since they, or the last probe, were sent
+  bool is_probed = false;
 };
 
 /// One that comes from the leader, piece by piece.

@@ -112,9 +112,9 @@ class Invariants : public sim::Judge {
     Lease lease;
     std::set<core::NodeId> pre_voters;  // for the next term
     Bulk bulk;
-    sim::ScriptedDisk<Protocol> disk;  // as if all its writes were durable
-    core::WriteSeq last_commit;        // of a snapshot
-    Index saved_index = 0;             // of its own latest durable snapshot
+    sim::ScriptedDisk<Protocol> disk;   // as if all its writes were durable
+    core::Write<Protocol> last_commit;  // of a snapshot
+    Index saved_index = 0;              // of its own latest durable snapshot
     Term sent_snapshot_in;
     std::size_t checked_messages = 0;  // in this turn
     std::size_t checked_replies = 0;

@@ -123,6 +123,11 @@ void Invariants::check_compaction(const Step& step, Before& before) {
     bulk.bytes = 0;
     bulk.snapshot = step.received<InstallSnapshot>() == nullptr ? raft.last_applied() : 0;
   }
+  const auto* room = std::get_if<core::Room>(&step.input);
+  const bool is_retry = room != nullptr && room->retry && room->retry->last_write == bulk.seq;
+  if (is_retry && room->retry->abandoned && room->retry->urgent && bulk.snapshot > 0) {
+    report(Rule::log_compaction, step, "did not retry a snapshot that found no space");
+  }
   const auto* persisted = std::get_if<core::Persisted>(&step.input);
   if (persisted == nullptr || persisted->lane != core::Lane::bulk) return;
   if (bulk.is_commit && persisted->seq == bulk.seq) bulk.is_idle = true;
@@ -162,7 +167,7 @@ void Invariants::check_log_growth(const Step& step, Before& before) {
     bulk.applied_bytes += size_of(raft.log().at(index));
   }
   if (!bulk.is_idle) bulk.applied_bytes = 0;
-  if (raft.is_disk_full() || bulk.applied_bytes <= config_.snapshot_bytes + bulk.bytes) return;
+  if (bulk.applied_bytes <= config_.snapshot_bytes + bulk.bytes) return;
   report(Rule::log_compaction, step,
          "applied " + std::to_string(bulk.applied_bytes) +
              " bytes of entries without beginning a snapshot; snapshot_bytes is " +

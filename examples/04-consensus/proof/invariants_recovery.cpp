@@ -13,12 +13,16 @@ void Invariants::track_disk(const Step& step, Before& before) {
   for (const auto& write : step.ready.writes) {
     const bool is_bulk = write.lane == core::Lane::bulk;
     if (write.seq <= (is_bulk ? contents.last_bulk : contents.last_control)) continue;
-    before.disk.persist(write);
-    if (write.kind == core::WriteKind::commit) before.last_commit = write.seq;
+    // A commit may still be abandoned, so it frees the log only when it is durable.
+    before.disk.persist({write.lane, write.seq, write.kind, contents.covered, write.records});
+    if (write.kind == core::WriteKind::commit) before.last_commit = write;
   }
   const auto* persisted = std::get_if<core::Persisted>(&step.input);
   if (persisted == nullptr || persisted->lane != core::Lane::bulk) return;
-  if (persisted->seq == before.last_commit) check_recovery(step, contents);
+  if (persisted->seq != before.last_commit.seq) return;
+  contents.covered = before.last_commit.covers;
+  std::erase_if(contents.log, [&](const auto& write) { return write.seq <= contents.covered; });
+  check_recovery(step, contents);
 }
 
 void Invariants::check_recovery(const Step& step, const core::Recovered<Protocol>& disk) {

@@ -89,6 +89,11 @@ TEST_F(Operations, WhenMostDisksAreFullTheLeaderStaysAndServesReads) {
   const std::uint64_t read = cluster.get(other, "a");
   cluster.deliver();
   EXPECT_EQ(cluster.text(read), "1");
+  const ClientRequest deletion{kv::Delete{"a", {}}};
+  cluster.ask(leader, deletion);
+  cluster.run(milliseconds(100));
+  EXPECT_EQ(cluster.node(leader).machine().size(), 0U);
+  EXPECT_EQ(cluster.refusal(cluster.ask(leader, deletion)), Refusal::no_room);
 }
 
 TEST_F(Operations, ALeaderWithAStalledDiskServesUntilItIsReplaced) {

@@ -128,6 +128,11 @@ Options System::draw_options(core::Prng& prng) {
   draw_rare_faults(options, prng);
   options.loses_leader = options.change_percent > 0 && prng.below(2) == 0 ? 1 : 0;
   options.foreign_percent = prng.below(4) == 0 ? 5 : 0;
+  const bool has_many_chunks = prng.below(4) == 0;  // in each snapshot, as a large state has
+  if (has_many_chunks) {
+    options.keys = 20;
+    options.max_message_bytes = 96;
+  }
   return options;
 }
 

@@ -281,6 +281,23 @@ TEST_F(SnapshotTransfer, StartsAgainAfterALongSilence) {
   EXPECT_EQ(catch_up(), 2U);
 }
 
+TEST_F(SnapshotTransfer, AChunkIsResentIfItIsLostButNotIfItIsSlow) {
+  const auto chunks_after_a_second = [&] {
+    for (int i = 0; i < 20; ++i) {
+      cluster_.time_out(leader_);
+      round_trip(slow_ % 3 + 1);
+    }
+    return std::ranges::count_if(cluster_.under_way<InstallSnapshot>(slow_),
+                                 [](const auto& chunk) { return !chunk.parts.empty(); });
+  };
+  EXPECT_EQ(chunks_after_a_second(), 1);
+  round_trip(slow_);
+  EXPECT_EQ(chunks_after_a_second(), 1);
+  cluster_.lose();
+  EXPECT_EQ(chunks_after_a_second(), 0);
+  EXPECT_EQ(catch_up(), 1U);
+}
+
 TEST_F(SnapshotTransfer, ADuplicateAcknowledgmentSendsNothing) {
   const InstallSnapshot chunk = cluster_.under_way<InstallSnapshot>(slow_).at(0);
   cluster_.tell(leader_, slow_,

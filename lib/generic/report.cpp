@@ -73,6 +73,28 @@ void add_input(const Trace& trace, const Step& step, const std::set<ActionId>& d
   }
 }
 
+std::string saved_part(const Change& change) {
+  std::string text = change.path;
+  const std::string after = for_display(change.after).brief(4);
+  if (!change.is_partial) return text + (change.after.is_null() ? " as unset" : " = " + after);
+  if (!change.after.items().empty()) text += " with " + after;
+  if (!change.before.items().empty()) text += " without " + for_display(change.before).brief(4);
+  return text;
+}
+
+/// The whole value if it fits, or else the parts that changed, which note_save() has listed.
+std::string save_label(const Step& step, const Json& save) {
+  const Json value = for_display(save.at(2), save.at(1).text());
+  const std::string whole = "saves " + save.at(1).text() + " = " + value.brief(4);
+  const bool fits = whole.size() <= sim::event_columns && value.brief(4) == value.brief(5);
+  std::string parts;
+  for (const Json& index : save.at(3).items()) {
+    parts += parts.empty() ? "saves " : ", ";
+    parts += saved_part(step.changes[static_cast<std::size_t>(index.integer())]);
+  }
+  return fits || parts.empty() ? whole : parts;
+}
+
 /// What the step sent, and the saves of a reader's node, in the order of the calls.
 void add_outputs(const Trace& trace, std::size_t index, std::set<ActionId>& drawn,
                  std::vector<sim::Arrow>& arrows) {
@@ -89,9 +111,7 @@ void add_outputs(const Trace& trace, std::size_t index, std::set<ActionId>& draw
     } else if (changes_disk(action) && !step.places.is_null()) {
       const bool is_save = action.at(0) == "save";
       arrow.label =
-          sim::clipped(is_save ? "saves " + name + " = " + for_display(action.at(2), name).brief(4)
-                               : "erases " + name,
-                       sim::event_columns);
+          sim::clipped(is_save ? save_label(step, action) : "erases " + name, sim::event_columns);
       if (step.is_write_lost) arrow.label += " (lost in the crash)";
     }
     if (!arrow.label.empty()) arrows.push_back(std::move(arrow));
@@ -118,7 +138,9 @@ Json for_display(const Json& value, const std::string& field) {
     const std::string& key = value.keys()[i];
     const bool is_caller = key == "caller" && std::ranges::count(item.keys(), "client") > 0;
     const bool repeats_field = key == "type" && item == Json(field);
-    if (!is_caller && !repeats_field) shown.add(key, for_display(item, key));
+    Json member = for_display(item, key);
+    const bool is_empty_context = key == "context" && member == Json::object();
+    if (!is_caller && !repeats_field && !is_empty_context) shown.add(key, std::move(member));
   }
   return shown;
 }

@@ -48,6 +48,17 @@ void compare(const std::string& path, const Json& before, const Json& after,
   changes.push_back(std::move(change));
 }
 
+/// Returns [verb, key, value, the indexes of its `changes`], or null if the value is already saved.
+Json note_save(const Json& action, Json& saved, std::vector<Change>& changes) {
+  const Json& value = action.at(2);
+  if (!value.is_null() && value == saved) return {};
+  const std::size_t first = changes.size();
+  compare(action.at(1).text(), std::exchange(saved, value), value, changes);
+  Json indexes = Json::array();
+  for (std::size_t i = first; i < changes.size(); ++i) indexes.push(i);
+  return Json::array({action.at(0), action.at(1), value, indexes});
+}
+
 /// How many handlers' saves are complete in these writes.
 std::size_t handlers_in(const std::vector<Write>& writes) {
   return static_cast<std::size_t>(std::ranges::count_if(writes, is_last_part));
@@ -272,6 +283,7 @@ class Listener final : public Recorder {
 
   void note_actions(Step& step) {
     Node& node = nodes_[step.node];
+    if (std::ranges::any_of(step.actions, changes_disk)) node.writes.push_back(steps_.size());
     for (std::size_t i = 0; i < step.actions.size(); ++i) {
       const Json& action = step.actions[i];
       const std::string& name = action.at(1).text();
@@ -285,11 +297,10 @@ class Listener final : public Recorder {
       } else if (action.at(0) == "timer") {
         node.timers[name] = steps_.size();
       } else if (changes_disk(action)) {
-        compare(name, std::exchange(node.saved[name], action.at(2)), action.at(2), step.changes);
+        step.actions[i] = note_save(action, node.saved[name], step.changes);
       }
     }
     for (Change& change : step.changes) change.is_saved = true;
-    if (std::ranges::any_of(step.actions, changes_disk)) node.writes.push_back(steps_.size());
   }
 
   void note_view(Step& step, const Json& view) {

@@ -53,6 +53,14 @@ class Explanations(unittest.TestCase):
         text = self.explain_store("Forgetful", (750, "crash{node=2 power=false at_sync=false down=20ms}"))
         self.assertRegex(text, r"(?s)0\.750s  Item store \(n2\) crashed\n.*\(n2\) restarted without held=\[7\]")
 
+    def test_saves_show_what_changed(self) -> None:
+        output = self.explain(f"{ROOT}/tests/workloads/protocols/holds.py Indexed", ORDERS, "--events")
+        report = json.loads(output.splitlines()[0])["report"]
+        [index] = [i for i, event in enumerate(report["events"]) if "got hold{order=7}" in event["text"]]
+        labels = [one["label"] for one in report["messages"] if one["event"] == index and one["from"] == "n2"]
+        self.assertEqual(labels, ["saves held with [7]", 'saves shelves.7 = "top"', "saves latest = {order=7}"])
+        self.assertIn("; saved held, shelves, latest", report["events"][index]["text"])
+
     def unfenced_lock(self) -> str:
         fenced = (ROOT / "workloads/custom/lease-lock/fenced/node.py").read_text()
         (self.folder / "node.py").write_text(fenced.replace("self.token += 1", "self.token = 1"))

@@ -71,6 +71,14 @@ class Forgetful(Store):
             super().after_hold(order)
 
 
+class Indexed(Impatient):
+    def after_hold(self, order: int) -> None:
+        super().after_hold(order)
+        self.save("capacity", ORDERS)
+        self.save("shelves", {str(one): "top" for one in self.held})
+        self.save("latest", {"order": order, "context": {"caller": {"client": "c1", "id": order}}})
+
+
 class AllHeld(Problem):
     roles = ["shop", "item_store"]
 

@@ -80,6 +80,22 @@ function describe(node, event) {
   return { ...event, node, step, mood, text };
 }
 
+/**
+ * A node logs its vote once the vote is on disk. By then, the candidate may have won with the other nodes' votes.
+ * @type {(history: NodeEvent[]) => NodeEvent[]}
+ */
+function withVotesBeforeFollows(history) {
+  /** @type {NodeEvent[]} */
+  const ordered = [];
+  for (const event of history) {
+    const { kind, peer, term } = event;
+    const index = ordered.findIndex((old) => old.kind === 'follow' && old.peer === peer && old.term === term);
+    if (kind === 'vote' && index >= 0) ordered.splice(index, 0, { ...event, at_ms: ordered[index].at_ms });
+    else ordered.push(event);
+  }
+  return ordered;
+}
+
 /** @type {(queues: Described[][]) => Described[]} takes each node's events, and empties those lists */
 function inCausalOrder(queues) {
   /** "voted for node 2" waits for the earlier steps that node 2 took in the same millisecond. */
@@ -103,7 +119,8 @@ function inCausalOrder(queues) {
 export function timelineOf(nodes, prefix, termName = 'term') {
   /** @type {(Described & {nodes: Set<string>})[]} */
   const lines = [];
-  for (const event of inCausalOrder(nodes.map(({ id, history = [] }) => history.map((one) => describe(id, one))))) {
+  const queues = nodes.map(({ id, history = [] }) => withVotesBeforeFollows(history).map((one) => describe(id, one)));
+  for (const event of inCausalOrder(queues)) {
     const last = lines.at(-1);
     const isSame = last?.text === event.text && last.term === event.term && event.at_ms - last.at_ms < MERGE_WITHIN_MS;
     if (isSame) last.nodes.add(prefix + event.node);

@@ -21,12 +21,21 @@ test('an election within one millisecond is told in causal order [short]', () =>
       'n3 timed out and asked for pre-votes.',
       'n2 would vote for n3.',
       'n3 started an election.',
-      'n2 voted for n3.',
+      'n1 and n2 voted for n3.',
       'n3 became the leader.',
       'n1 followed n3.',
-      'n1 voted for n3.',
     ]);
   }
+});
+
+test('a vote that waited for the disk comes before the follow of its own term [short]', () => {
+  const terms = [1, 2, 2];
+  const events = eventsOf(['follow 3', 'follow 3', 'vote 3']).map((one, i) => ({ ...one, at_ms: i, term: terms[i] }));
+  assert.deepEqual(textsOf(events), [
+    'n1 followed n3 (term 1).',
+    'n1 voted for n3 (term 2).',
+    'n1 followed n3 (term 2).',
+  ]);
 });
 
 test('endless pre-votes do not push out the events before them [short]', () => {

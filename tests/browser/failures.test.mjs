@@ -64,3 +64,18 @@ for (const { name, languages } of EXERCISES.filter((one) => !one.name.startsWith
     });
   }
 }
+
+test('the names of eleven lanes stay apart', { timeout: 900_000 }, async () => {
+  const { host, check, solution } = await openEditor(site, tabOf(page), 'spread-tags', 'typescript', 0);
+  await check({ 'node.ts': solution['node.ts'].replace('save("tags", this.tags)', 'save("tags", unseen)') });
+  const names = await page.locator(`${host} .pg-steps .pg-lanes > span`).evaluateAll((lanes) =>
+    lanes.map((lane) => {
+      const text = new Range();
+      text.selectNodeContents(lane);
+      return text.getBoundingClientRect().toJSON();
+    }),
+  );
+  assert.ok(names.length >= 11, `${names.length} lanes`);
+  const gaps = names.slice(1).map(({ left }, index) => left - names[index].right);
+  assert.ok(Math.min(...gaps) >= 4, `gaps of ${gaps} px`);
+});

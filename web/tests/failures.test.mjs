@@ -15,7 +15,7 @@ import { exportExercises } from '../site/exercises.ts';
 const EXPECTED = {
   'lost-edit': /replied read_ok.*\| acknowledged, then discarded$/,
   untag: /replied read_ok.*\| back, though \w+ removed it$/,
-  relay: /replied read_ok.*\| forgotten,never printed$/,
+  relay: /replied read_ok.*\| not printed$/,
   mvcc: /replied read_ok\{values=\[\d+\]\} \|/,
   backfill: /\| differs from the old store$/,
   'cut-over': /sent get.* to Old store \|/, // a final request, over 10 s after the plan's last line

@@ -19,9 +19,10 @@ export const picture = pictureOf({
   roles: {
     node: {
       draw(view, { self, messages }) {
-        const lost = messages.filter(({ to, fate }) => to === self && fate === "lost").flatMap(({ body }) => body.tags);
-        const absent = named([...new Set(lost)].filter((tag) => !view.tags.includes(tag)));
-        return [tags("tags", [...named(view.tags), ...absent.map((tag) => missing(tag, "its message was lost"))])];
+        const sentOrMissed = messages.filter(({ from, to, fate }) => from === self || (to === self && fate === "lost"));
+        const expected = new Set(sentOrMissed.flatMap(({ body }) => body.tags));
+        const absent = named([...expected].filter((tag) => !view.tags.includes(tag)));
+        return [tags("tags", [...named(view.tags), ...absent.map((tag) => missing(tag, "missing"))])];
       },
       badge: (view) => [named(view.tags).join(", ") || "no tags"],
       changed(view, before) {

@@ -37,9 +37,9 @@ function pictureOfKey(key: string, nameOf: (value: number) => string, own: Lesso
   }
 
   function entryOf({ values, leases = {} }: Data, world: World): Item {
+    if (key in values && isStale(values[key], Infinity, world)) return marked(nameOf(values[key]), "stale");
     if (key in leases) return isStuck(leases[key], world) ? marked("leased", "for over a second") : "leased";
-    if (!(key in values)) return "empty";
-    return isStale(values[key], Infinity, world) ? marked(nameOf(values[key]), "stale") : nameOf(values[key]);
+    return key in values ? nameOf(values[key]) : "empty";
   }
 
   const commandOf = (body: Data): Item => (body.type === "fill" ? `fill ${nameOf(body.value)}` : body.type);

@@ -31,7 +31,7 @@ export const picture = pictureOf({
         });
         return [
           rows("views", Object.fromEntries(totals)),
-          ...(offsets ? [value("next offset", offsets[PARTITION])] : []),
+          ...(offsets ? [value(`partition ${PARTITION} offset`, offsets[PARTITION])] : []),
         ];
       },
       changed: ({ views }, { views: old }) => (JSON.stringify(views) === JSON.stringify(old) ? "" : "counts the batch"),

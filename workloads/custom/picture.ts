@@ -1,5 +1,5 @@
 // The lock server, the two editors and the album of "Design your own protocol".
-import { marked, missing, namePhotos, photo, tags, value } from "../../web/playground/systems/drawings.ts";
+import { missing, namePhotos, photo, tags, value } from "../../web/playground/systems/drawings.ts";
 import { pictureOf, type Role } from "../../web/playground/systems/generic.ts";
 
 const withToken = (label: string, token?: number): string => (token ? `${label}, token ${token}` : label);
@@ -22,7 +22,7 @@ const storage: Role = {
     const writer = write ? name(write.from) : "nobody yet";
     return [
       tags("album", [...album.map(photo), ...gaps]),
-      value("written by", lost.length > 0 ? marked(writer, "from an outdated copy") : writer),
+      value("written by", writer),
       ...(fence === undefined ? [] : [value("highest token", fence)]),
     ];
   },

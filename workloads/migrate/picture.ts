@@ -59,7 +59,7 @@ const lessonOf = (key: number): Lesson => ({
     web: {
       draw: () => [],
       badge: ({ store, held, isHolding }) => {
-        if (!held) return undefined; // this stage never switches
+        if (!held || !store) return undefined; // this stage never switches
         if (store === "n5") return ["uses new"];
         return [isHolding ? "on hold" : "uses old"];
       },

@@ -1,17 +1,18 @@
 // The shop's orders and the printer's prints, as photos.
-import { type Item, marked, missing, namePhotos, photo, tags } from "../../web/playground/systems/drawings.ts";
+import { aliasOf, type Item, marked, missing, namePhotos, photo, tags } from "../../web/playground/systems/drawings.ts";
 import { pictureOf } from "../../web/playground/systems/generic.ts";
 import type { View, World } from "../../web/playground/systems/world.ts";
 
 const count = (photos: number[], wanted: number): number => photos.filter((one) => one === wanted).length;
 
-/** The starter's shop has only its orders. */
-const outboxOf = (shop: View): number[] => (Object.keys(shop).length === 1 ? [] : shop.outbox);
+/** A reader's outbox may hold something other than order numbers, so only a lesson shows its entries as photos. */
+const outboxOf = ({ outbox, orders }: View): string[] =>
+  outbox.map((entry: number) => aliasOf(String(entry), photo(orders[entry - 1])));
 
 /** The photos of saved orders that are not printed, not in the outbox and not on their way. */
-function forgotten({ views: { n1: shop, n2: printer }, messages }: World): string[] {
+function unprinted({ views: { n1: shop, n2: printer }, messages }: World): string[] {
   const isComing = (order: number) =>
-    outboxOf(shop).includes(order) || messages.some(({ body, fate }) => body.order === order && fate === "in-flight");
+    shop.outbox?.includes(order) || messages.some(({ body, fate }) => body.order === order && fate === "in-flight");
   const orders: number[] = shop?.orders ?? [];
   return orders.filter((one, index) => !printer?.prints.includes(one) && !isComing(index + 1)).map(photo);
 }
@@ -26,25 +27,22 @@ function printOf(prints: number[], index: number, orders: number[]): Item {
 export const picture = pictureOf({
   roles: {
     shop: {
-      draw: (shop, world) => [
+      draw: (shop) => [
         tags("orders", shop.orders.map(photo)),
-        tags("to send", [
-          ...outboxOf(shop).map((order) => photo(shop.orders[order - 1])),
-          ...forgotten(world).map((name) => missing(name, "forgotten")),
-        ]),
+        ...(shop.outbox ? [tags("to send", outboxOf(shop))] : []),
       ],
     },
     printer: {
       draw: ({ prints, inbox = [] }, world) => [
         tags("prints", [
           ...prints.map((_: number, index: number) => printOf(prints, index, world.views.n1?.orders ?? [])),
-          ...forgotten(world).map((name) => missing(name, "never printed")),
+          ...unprinted(world).map((name) => missing(name, "not printed")),
         ]),
         ...(inbox.length > 0
           ? [
               tags(
                 "inbox",
-                inbox.map((order: number) => `order ${order}`),
+                inbox.map((entry: number) => aliasOf(String(entry), `order ${entry}`)),
               ),
             ]
           : []),

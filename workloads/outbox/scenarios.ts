@@ -27,7 +27,7 @@ export const scenarios: Record<string, Scenario> = {
     title: "Lose an order",
     task: "The shop saves Pat's order, and retries until the printer acknowledges. Make sure that it is never printed.",
     challenge: {
-      goal: all(isSettled, holds("Printer", /never printed/)),
+      goal: all(isSettled, holds("Printer", /not printed/)),
       miss: firstOf(
         [STILL_BROKEN],
         "No saved order went unprinted. A lost message is sent again, while the shop remembers it.",

@@ -9,10 +9,10 @@ const hasSent = ({ self, messages }: World, type: string, order: number): boolea
   messages.some(({ from, body }) => from === self && body.type === type && body.order === order);
 
 const atShop: Standing = (order, { voting, committed }, world) => {
-  if (order in voting) return { text: "collecting votes", tone: "accent" };
   if (committed.includes(order)) return { text: "committed", tone: "good" };
-  if (hasSent(world, "commit", order)) return marked("no record", "it forgot that it had sent commit");
-  return hasSent(world, "abort", order) ? { text: "aborted", tone: "bad" } : "no record";
+  if (hasSent(world, "commit", order)) return marked("no record", "but it sent commit");
+  if (hasSent(world, "abort", order)) return { text: "aborted", tone: "bad" };
+  return order in voting ? { text: "collecting votes", tone: "accent" } : "no record";
 };
 
 const atParticipant: Standing = (order, { prepared, committed }, world) => {
@@ -21,12 +21,12 @@ const atParticipant: Standing = (order, { prepared, committed }, world) => {
   if (order in committed) return { text: "committed", note: `${item} used`, tone: "good" };
   if (order in prepared) {
     const held: Item = { text: "prepared", note: `${item} held`, tone: "warning" };
-    return isDown("n1") ? marked(held, "blocked until the shop is back") : held;
+    return isDown("n1") ? marked(held, "waiting, and the shop is down") : held;
   }
   const arrived = messages.filter(({ to, body, fate }) => to === self && body.order === order && fate === "delivered");
   const wasTold = arrived.some(({ body }) => body.type === "abort");
   if (!wasTold && !hasSent(world, "yes", order)) return "no record";
-  const free: Item = { text: wasTold ? "told to abort" : "broke its promise", note: `${item} free`, tone: "bad" };
+  const free: Item = { text: wasTold ? "told to abort" : "voted yes", note: `${item} not held`, tone: "bad" };
   const other = views[self === "n2" ? "n3" : "n2"];
   return order in other.committed ? marked(free, "but the other service committed") : free;
 };

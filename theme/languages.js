@@ -4,15 +4,7 @@
 (() => {
   const LABELS = course.SETTINGS.language.options;
   const LANGUAGES = Object.keys(LABELS);
-  // The exercises that exist in all three languages. A browser test compares this with exercises/.
-  const TRANSLATED = ['log', 'thumbnail', 'fourth-node', 'six-cases', 'comes-back', 'two-answers', 'two-clocks',
-    'contest-night', 'hand-out', 'worker-dies', 'late-worker', 'retry', 'two-leaders', 'raft', 'lost-change',
-    'reconnect', 'broadcast', 'rooms', 'history', 'slow-line', 'presence', 'spread-tags', 'lost-edit', 'untag',
-    'albums', 'replicate', 'leader-dies', 'split-brain', 'old-answer', 'lease-lock', 'own-store',
-    'old-caption', 'stampede', 'count-views', 'hand-over', 'backfill', 'cut-over',
-    'relay', 'atomic-order', 'refunds', 'mvcc',
-    'wrong-page', 'open-album', 'writes-fail', 'missing-photo', 'no-address', 'five-charges', 'rolled-back'];
-  const START = /\.\/lab exercise (?:start|reset) ([\w-]+)(?![\w-]|.* --in\b)/g;
+  const START = /\.\/lab exercise (?:start|reset) [\w-]+(?![\w-]|.* --in\b)/g;
   const COMPOSE_UP = /(?<=\$ )docker compose -f examples\/\S+ up\b/g;
   const CPP_FILES = /(?<=^Yours: my\/\S+) +\(\w+\.[ch]pp.*/gm;
 
@@ -42,12 +34,11 @@
   }
 
   /**
-   * Puts an empty span, for --in, after the exercise's name in each command that accepts it.
+   * Puts an empty span, for --in, after the exercise's name in each command that lacks that flag.
    * @param {Element} code
    */
   function addFlags(code) {
-    const commands = [...code.textContent.matchAll(START)].filter(([, name]) => TRANSLATED.includes(name));
-    return commands.map((command) => insertSpan(code, command.index + command[0].length));
+    return [...code.textContent.matchAll(START)].map((command) => insertSpan(code, command.index + command[0].length));
   }
 
   /**

@@ -110,7 +110,7 @@ test('the copied command starts the exercise in the chosen language', async () =
   }
 });
 
-test('TRANSLATED in theme/languages.js names exactly the exercises that accept --in', async () => {
+test('a page adds --in for exactly the exercises that accept it', async () => {
   const page = await opened('/commands.html');
   for (const language of ['python', 'typescript']) {
     await choose(page, language);

@@ -1,6 +1,5 @@
 #include "terminal.hpp"
 
-#include <poll.h>
 #include <unistd.h>
 
 #include <array>
@@ -51,11 +50,6 @@ int report(const Problem& problem) {
 void show(std::string_view text) {
   std::fwrite(text.data(), 1, text.size(), stdout);
   std::fflush(stdout);
-}
-
-void show_if_ready(std::string_view text) {
-  pollfd out{.fd = STDOUT_FILENO, .events = POLLOUT, .revents = 0};
-  if (poll(&out, 1, 0) == 1 && (out.revents & POLLOUT) != 0) show(text);
 }
 
 }  // namespace lab

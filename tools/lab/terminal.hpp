@@ -28,8 +28,4 @@ int report(const Problem& problem);
 // Writes text to standard output at once.
 void show(std::string_view text);
 
-// Writes text to standard output if that takes it now. A terminal held by Ctrl-S, or a reader that
-// does not read, loses the text instead of holding up what runs; the log files have all of it.
-void show_if_ready(std::string_view text);
-
 }  // namespace lab

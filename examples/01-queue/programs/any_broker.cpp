@@ -37,14 +37,4 @@ int run_any_broker(const Config& config, const net::NodeOptions& options) {
   return sys::run_with_start_limit<Watched<AnyQueue>, reject_enqueue>(config, options, Api());
 }
 
-int run_any_broker(const std::string& about, int argc, char** argv) {
-  flags::Flags flags(about);
-  net::NodeOptions options;
-  Config config;
-  add_broker_flags(flags, options, config);
-  if (const auto ended = flags.parse(argc, argv)) return *ended;
-  net::start_log();
-  return run_any_broker(config, options);
-}
-
 }  // namespace queue

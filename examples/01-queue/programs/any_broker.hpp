@@ -2,7 +2,6 @@
 #pragma once
 
 #include <cstdint>
-#include <string>
 
 #include "flags/flags.hpp"
 #include "messages.hpp"
@@ -18,8 +17,5 @@ void add_broker_flags(flags::Flags& flags, net::NodeOptions& options, Config& co
 
 /// Serves until it is stopped. Gives the program's exit code.
 int run_any_broker(const Config& config, const net::NodeOptions& options);
-
-/// The whole program, with its flags; `about` stands above their help. Gives the exit code.
-int run_any_broker(const std::string& about, int argc, char** argv);
 
 }  // namespace queue

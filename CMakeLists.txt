@@ -12,6 +12,11 @@ option(LAB_SIM_ONLY "Build only what the simulator needs" OFF)
 # ON builds the programs of the systems, without tests, benches and tools: what stands in the image.
 option(LAB_PROGRAMS_ONLY "Build only the programs of the systems" OFF)
 option(LAB_FUZZ "Build the libFuzzer targets (clang)" OFF)
+# The presets turn this on. OFF registers each C++ test once, and the default target builds what those tests run.
+option(LAB_TEST_PARTS "Also register whole test programs, real processes and benchmarks, for ./lab test" OFF)
+if(NOT CMAKE_BUILD_TYPE)
+  set(CMAKE_BUILD_TYPE Debug)
+endif()
 
 # Unlike its g++, conda-forge's clang does not record where the toolchain's shared libraries are.
 if(NOT LAB_WASM AND CMAKE_CXX_COMPILER MATCHES "^(.*/toolchain)/bin/clang")

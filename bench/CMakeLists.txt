@@ -3,8 +3,10 @@ add_custom_target(benchmarks)
 # lab_try_benchmark(TARGET ARGUMENTS...): a brief run for `./lab test bench`. A missing peer fails it.
 function(lab_try_benchmark target)
   add_dependencies(benchmarks ${target})
-  add_test(NAME ${target} COMMAND ${target} ${ARGN})
-  set_tests_properties(${target} PROPERTIES LABELS bench FAIL_REGULAR_EXPRESSION "is left out;ERROR OCCURRED")
+  if(LAB_TEST_PARTS)
+    add_test(NAME ${target} COMMAND ${target} ${ARGN})
+    set_tests_properties(${target} PROPERTIES LABELS bench FAIL_REGULAR_EXPRESSION "is left out;ERROR OCCURRED")
+  endif()
 endfunction()
 
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR})  # to notice a new folder

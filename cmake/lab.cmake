@@ -138,8 +138,8 @@ std::string_view @function@() { return R"lab(@text@)lab"; }
   target_include_directories(${target} PRIVATE ${CMAKE_CURRENT_SOURCE_DIR})
 endfunction()
 
-# lab_test(NAME [SLOW | CORE] SOURCES ... LINKS ...): a GoogleTest program. ctest knows each of its tests, and the whole
-# program, with the label `unit`: to start it once takes less time than to start it for each test. SLOW ones take a
+# lab_test(NAME [SLOW | CORE] SOURCES ... LINKS ...): a GoogleTest program. ctest knows each of its tests. With a
+# preset it also knows the whole program, labeled `unit`, which is faster than a start for each test. SLOW ones take a
 # minute to compile or to run; their label is `slow`. CORE marks a core's main tests, which the part `cores` also runs,
 # with only the packages of ./lab up. The other programs exist once ./lab test unit has installed their libraries.
 function(lab_test name)
@@ -155,6 +155,9 @@ function(lab_test name)
     endif()
   endif()
   gtest_discover_tests(${name} DISCOVERY_TIMEOUT 120)
+  if(NOT LAB_TEST_PARTS)
+    return()
+  endif()
   set(kind unit)
   if(arg_SLOW)
     set(kind slow)
@@ -189,6 +192,7 @@ endif()
 if(NOT LAB_SIM_ONLY AND NOT LAB_PROGRAMS_ONLY)
   add_custom_target(unit_tests)  # what lab_test() names, and what they need
   add_custom_target(core_tests)
+  set_target_properties(slow_tests PROPERTIES EXCLUDE_FROM_ALL ${LAB_TEST_PARTS})
   enable_testing()
   include(GoogleTest)
   find_package(GTest)

@@ -34,7 +34,7 @@ endfunction()
 
 set(quick_modules test_start test_crash test_stored)
 find_package(Python3 COMPONENTS Interpreter)
-if(NOT Python3_FOUND)  # a machine where only ./lab up has been
+if(NOT LAB_TEST_PARTS OR NOT Python3_FOUND)
   return()
 endif()
 # A new file changes its folder. CONFIGURE_DEPENDS would leave Ninja with work to do each time it is asked, and

@@ -1,6 +1,7 @@
 """What the README tells a reader to type does what it says."""
 
 import re
+import shlex
 import subprocess
 import tempfile
 
@@ -12,7 +13,7 @@ README = (ROOT / "README.md").read_text()
 
 def commands() -> list[list[str]]:
     blocks = re.findall(r"(?ms)^```sh\n(.*?)^```", README)
-    return [line.split() for block in blocks for line in block.splitlines() if line.strip()]
+    return [shlex.split(line) for block in blocks for line in block.splitlines() if line.strip()]
 
 
 class Readme(LabTest):
@@ -24,8 +25,8 @@ class Readme(LabTest):
         self.addCleanup(self.lab, "down")
         running = None
         for command in commands():
-            if command[0] == "python3":
-                continue  # the next test runs these
+            if command[0] == "python3" or "--explain" in command:
+                continue  # the next tests run these
             self.assertEqual(command[0], "./lab")
             arguments = command[1:]
             if arguments == ["test"]:
@@ -35,6 +36,13 @@ class Readme(LabTest):
             else:
                 self.lab_ok(*arguments)
         self.assertEqual(running.wait(), 0, "./lab down ends ./lab up cleanly")
+
+    def test_the_explanation_is_what_the_simulator_prints(self):
+        [command] = (command for command in commands() if "--explain" in command)
+        done = self.lab(*command[1:])
+        self.assertEqual(done.returncode, 1, done.stderr)
+        for excerpt in re.findall(r"(?ms)^```text\n(.*?)^```", README)[0].split("[...]\n"):
+            self.assertIn(excerpt, done.stdout)
 
     def test_the_queue_works_without_compiling(self):
         server, producer, worker = (command for command in commands() if command[0] == "python3")

@@ -1,3 +1,4 @@
+// @ts-nocheck: this older script has no types, but typed scripts refer to it.
 // Draws the Mermaid diagrams of a page in the colours of the book's theme and for the width of the
 // window, and again whenever either changes. In a sequence diagram messages take time: their arrows
 // fall. Where this script does not run, a diagram stays what it is on the page: its source, followed

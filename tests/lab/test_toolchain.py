@@ -49,7 +49,8 @@ class Probing(OtherLinux):
         self.install_compiler()
         self.stub("micromamba", CONDA)
         self.lab("sim", "queue")
-        self.assertEqual((len(self.called("cmake")), self.called("micromamba")), (1, []))
+        presets = sorted(call.split()[2] for call in self.called("cmake"))
+        self.assertEqual((presets, self.called("micromamba")), (["debug", "release"], []))
 
     def test_exactly_what_is_missing_or_too_old_is_named(self):
         self.install_compiler()

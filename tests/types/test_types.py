@@ -32,11 +32,11 @@ class Types(unittest.TestCase):
         return "" if done.returncode == 0 else done.stdout + done.stderr
 
     def mypy(self, file) -> str:
-        return self.run_tool(MYPY, "--strict", "--cache-dir", ROOT / ".lab/mypy-stages", file)
+        return self.run_tool(MYPY, "--config-file=", "--strict", "--cache-dir", ROOT / ".lab/mypy-stages", file)
 
     def tsc(self, *files) -> str:
         types = ("--types", "node", "--typeRoots", TYPES_OF_NODE)
-        return self.run_tool(TSC, "--strict", "--noEmit", *AS_NODE_RUNS_IT, *types, *files)
+        return self.run_tool(TSC, "--ignoreConfig", "--strict", "--noEmit", *AS_NODE_RUNS_IT, *types, *files)
 
     def exercises(self, language):
         known = read_exercises(language).values()

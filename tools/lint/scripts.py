@@ -62,14 +62,13 @@ def biome(paths: set[Path]) -> Iterator[str]:
 def mypy(paths: set[Path]) -> Iterator[str]:
     """One run per directory, because module names repeat. Imported files may be exempt and untyped."""
     chosen = sources(paths, "python")
-    flags = ["--strict", "--follow-imports=silent", "--allow-untyped-calls", "--scripts-are-modules"]
     for directory in sorted({path.parent for path in chosen}):
         group = [path for path in chosen if path.parent == directory]
         environment = LIBRARIES.get(str(directory))
         libraries = [f"--python-executable={ROOT}/.lab/{environment}/bin/python"] if environment else []
         group += [ROOT / "lib/node/node_support.py"] if "workloads" in directory.parts else []
         group += [file for pattern in IMPORTED.get(str(directory), ()) for file in sorted(ROOT.glob(pattern))]
-        yield findings_of(PYTHON_TOOLS / "mypy", *flags, *libraries, "--cache-dir", ROOT / ".lab/mypy", *group)
+        yield findings_of(PYTHON_TOOLS / "mypy", "--config-file", ROOT / "mypy.ini", *libraries, *group)
 
 
 def tsc(paths: set[Path]) -> Iterator[str]:
@@ -77,23 +76,10 @@ def tsc(paths: set[Path]) -> Iterator[str]:
     chosen = sources(paths, "typescript", "javascript")
     if not chosen:
         return
-    options = {
-        "strict": True,
-        "noEmit": True,
-        "checkJs": True,
-        "skipLibCheck": True,
-        "allowImportingTsExtensions": True,
-        "target": "es2024",
-        "module": "preserve",
-        "types": ["node"],
-        "typeRoots": [str(ROOT / "node_modules/@types")],
-        # A node serves lib/page next to its own dashboard files, and a protocol runs next to lib/node's.
-        "rootDirs": [str(path) for path in (ROOT / "lib", *ROOT.glob("examples/*/programs/page"), ROOT / "lib/node",
-                                            *(file.parent for file in ROOT.glob("workloads/**/node.ts")))],
-    }
+    files = [str(path.absolute()) for path in (*chosen, ROOT / "workloads/node_support.d.ts")]
     with tempfile.TemporaryDirectory() as directory:
         project = Path(directory) / "tsconfig.json"
-        project.write_text(json.dumps({"compilerOptions": options, "files": [str(p.absolute()) for p in chosen]}))
+        project.write_text(json.dumps({"extends": str(ROOT / "tsconfig.json"), "include": [], "files": files}))
         output = findings_of(TSC, "--pretty", "false", "-p", project)
     # tsc also reports on imported files, which may be exempt.
     for finding in re.split(r"\n(?=\S)", output):

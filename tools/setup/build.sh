@@ -53,9 +53,16 @@ is_configured() { # for this folder, and with a compiler that still exists
 
 configure() {
   link_for_editors
-  is_configured && return 0
-  [ ! -f "$LAB_BUILD/build.ninja" ] || forget_configurations
-  step "Configuring the build" cmake --preset release -S "$LAB_ROOT" ||
+  local for_clangd='' status=0
+  is_configured || [ ! -f "$LAB_BUILD/build.ninja" ] || forget_configurations
+  # .clangd reads the commands of the debug build. CMake uses one processor, so both builds are configured at once.
+  if [ ! -f "$LAB_ROOT/build/debug/build.ninja" ]; then
+    cmake --preset debug -S "$LAB_ROOT" >"$LAB_HOME/log/configure-debug.log" 2>&1 &
+    for_clangd=$!
+  fi
+  is_configured || step "Configuring the build" cmake --preset release -S "$LAB_ROOT" || status=$?
+  [ -z "$for_clangd" ] || wait "$for_clangd"
+  [ "$status" = 0 ] ||
     fail "CMake could not set up the build." \
       "Its error is above. ./lab doctor checks the packages." \
       "To start over: rm -rf build/release"

@@ -33,7 +33,7 @@ class Space {
     bool more = false;               // there is more to do at once
   };
 
-  /// Writes at most 1 MiB of what is missing. The reserve comes before a spare segment (to be number
+  /// Writes at most 1 MiB of what is missing. The reserve comes before a spare segment (numbered
   /// `next`), because a snapshot can use only the reserve. A full disk is no error here.
   IoResult<Step> prepare(FileSystem& files, bool spare_stands, std::uint64_t next);
 

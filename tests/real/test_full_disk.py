@@ -97,7 +97,7 @@ class SnapshotDoesNotFit(OnSmallDisk):
         wait_for(lambda: write(node, count), "a write")
         return node, count + 1
 
-    def test_queue(self):
+    def test_the_queue_node_keeps_running_and_loses_nothing(self):
         def write(node, _):
             return node.ask("POST", "/queues/demo/tasks", TASK)[0] != 507
 
@@ -117,13 +117,13 @@ class SnapshotDoesNotFit(OnSmallDisk):
         for number in range(count):
             self.assertTrue(node.ask("GET", f"/kv/{number}")[2] == value(number), number)
 
-    def test_store(self):
+    def test_the_store_node_keeps_running_and_loses_nothing(self):
         self.check_keys("02-store/node")
 
-    def test_raft(self):
+    def test_the_raft_node_keeps_running_and_loses_nothing(self):
         self.check_keys("04-consensus/node")
 
-    def test_chat(self):
+    def test_the_chat_node_keeps_running_and_loses_nothing(self):
         peers = f"--peers=1=127.0.0.1:{free_port()},2=127.0.0.1:{free_port()}"
         command = ["03-chat/node", peers, "--max-text-bytes=10000", "--max-says-a-second=100000"]
         client = WebSocket(self.serve(*command, "--id=2").address)

@@ -15,8 +15,8 @@ bool Store::has_same_copies(core::NodeId node) const {
          (found != neighbours_.end() && found->second.said.copies == fingerprint_);
 }
 
-/// A node that keeps changing while a majority agrees is probably catching up. It has no write that a
-/// quorum acknowledged and this node lacks, so a scan can wait, and would only crowd a slow link.
+/// A node that keeps changing while a majority agrees is probably catching up. The majority has
+/// every write that a quorum acknowledged, so a scan can wait, and would only crowd a slow link.
 bool Store::is_catching_up(const Neighbour& neighbour) const {
   const auto equal = std::ranges::count_if(config_.members, [&](const core::Peer& member) {
     return hears(member.id) && has_same_copies(member.id);

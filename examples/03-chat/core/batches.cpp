@@ -1,5 +1,5 @@
-// Flow control for a server that lacks much history. It gets one batch at a time. The first batch is
-// small, and later batches grow until they take half of the retry timeout to arrive. So a slow link
+// Flow control for a server that lacks much history. It gets one batch at a time. Batches start
+// small, and grow until they take half of the retry timeout to arrive. So a slow link
 // causes no retries, and a fast link soon carries a whole room at once.
 #include <algorithm>
 #include <chrono>

@@ -116,8 +116,7 @@ std::uint64_t Raft::digest() const {
     digest.add(after).add(letter.to).add(wire::encode(letter.message));
   }
   for (const auto& [index, write] : written_at_) digest.add(index).add(write);
-  digest.add(journal_.last_bulk_write()).add(saved_bytes_);
-  log_growth_.add_to(digest);
+  log_growth_.add_to(digest.add(journal_.last_bulk_write()).add(saved_bytes_));
   if (droppable_ > log_.base_index()) digest.add(droppable_).add(next_drop_);
   if (saving_) add(digest, *saving_);
   if (receiving_) add(digest, *receiving_);

@@ -45,6 +45,11 @@ class Story {
       core::WriteSeq& last = of(persisted->lane).persisted;
       last = std::max(last, persisted->seq);
     }
+    // Lines that still wait at a retry describe a snapshot that was abandoned.
+    if (const auto* room = std::get_if<core::Room>(&input); room != nullptr && room->retry) {
+      std::erase_if(snapshots_.pages,
+                    [&](const Page& page) { return page.after <= room->retry->last_write; });
+    }
   }
 
   /// Lines that are added from now on wait for this write.

@@ -10,10 +10,16 @@ import shutil
 import subprocess
 import unittest
 
+from clustertest import Cluster
 from realtest import BUILD, RealTest, Server, free_port, wait_for
 from test_chat import WebSocket
 
 TASK = {"payload": "x" * 60_000}
+
+
+def fill(disk):
+    with (disk / "photos").open("wb") as photos:
+        os.posix_fallocate(photos.fileno(), 0, shutil.disk_usage(disk).free)
 
 
 class OnSmallDisk(RealTest):
@@ -83,8 +89,7 @@ class SnapshotDoesNotFit(OnSmallDisk):
         while write(node, count):
             count += 1
             if count == 30_000_000 // value_bytes:
-                with (disk / "photos").open("wb") as photos:
-                    os.posix_fallocate(photos.fileno(), 0, shutil.disk_usage(disk).free)
+                fill(disk)
         for _ in range(2):
             node.wait_for_line("a snapshot does not fit on the disk")
             self.assertGreater(node.metrics()["lab_snapshots_abandoned_total"], 0)
@@ -122,6 +127,24 @@ class SnapshotDoesNotFit(OnSmallDisk):
 
     def test_the_raft_node_keeps_running_and_loses_nothing(self):
         self.check_keys("04-consensus/node")
+
+    def test_a_raft_follower_installs_its_leaders_snapshot_once_that_fits(self):
+        disk = self.mount("ext4")
+        (disk / "data").mkdir()
+        (self.folder / "node-3").symlink_to(disk / "data")
+        cluster = Cluster(self, 3, ["--keep-entries=1"])
+        cluster.put_until_done(cluster.wait_for_leader(), "first", "x")
+        cluster.wait_until_equal()
+        cluster.kill(3)
+        for number in range(160):
+            cluster.put_until_done(cluster.running[1], str(number), "x" * 250_000)
+        fill(disk)
+        follower = cluster.start(3)
+        wait_for(lambda: follower.metrics()["lab_snapshots_abandoned_total"] > 1, "a second attempt")
+        self.assertFalse(follower.said("installs a snapshot"))
+        (disk / "photos").unlink()
+        os.sync()
+        cluster.wait_until_equal()
 
     def test_the_chat_node_keeps_running_and_loses_nothing(self):
         peers = f"--peers=1=127.0.0.1:{free_port()},2=127.0.0.1:{free_port()}"

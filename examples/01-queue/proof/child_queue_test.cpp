@@ -49,11 +49,18 @@ class Starts {
   std::string file_;
 };
 
+// The line protocol cannot opt in to retries, so the core in this process must not opt in either.
+class QueueWithoutRetries : public Queue {
+ public:
+  using Queue::Queue;
+  static bool retries_snapshots() { return false; }
+};
+
 TEST(ChildQueue, GivesTheSameTraceAsTheCoreInThisProcess) {
   const sim::Program program = Definition::simulator(6, "");
   std::uint64_t crashes = 0;
   for (std::uint64_t seed = 0; seed < 8; ++seed) {
-    sys::use_class<Definition, Queue>();
+    sys::use_class<Definition, QueueWithoutRetries>();
     const sim::RunResult here = run(program, seed);
     use_command(shipped);
     const sim::RunResult there = run(program, seed);

@@ -38,7 +38,7 @@ class Log {
       core::WriteSeq last);
 
   /// Appends to the page cache. When a segment is full it is synced and the next one taken; if no
-  /// spare stands ready, `space` makes one.
+  /// spare is ready, `make_segment` makes one.
   Result<void> append(FileSystem& files, const MakeSegment& make_segment,
                       std::span<const RawWrite> writes);
   IoResult<void> sync(FileSystem& files);

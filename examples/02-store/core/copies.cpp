@@ -18,7 +18,8 @@ void Store::on_replicate(core::NodeId from, const Replicate& replicate, Ready& r
 void Store::on_repair(core::NodeId from, const Repair& repair, Ready& ready) {
   const Has has{repair.number, repair.entry.version, {}};
   if (!lacks(repair.entry)) return tell(from, has, ready);
-  if (can_save() || deletes_a_value(repair.entry)) save(repair.entry, Letter{from, {}, has}, ready);
+  const bool may_save = deletes_a_value(repair.entry) ? !is_disk_behind() : can_save();
+  if (may_save) save(repair.entry, Letter{from, {}, has}, ready);
 }
 
 void Store::on_ask(core::NodeId from, const Ask& ask, Ready& ready) {

@@ -71,7 +71,8 @@ void Store::on_receive(core::NodeId from, const Message& message, Ready& ready) 
   } else if (std::holds_alternative<Ask>(message)) {
     return;  // its first heartbeat may reveal that this disk was rolled back
   }
-  if (std::holds_alternative<Repair>(message)) extend_scan(from);
+  const auto* repair = std::get_if<Repair>(&message);
+  if (repair != nullptr && repair->number == 0) extend_scan(from);  // a read's repair has a number
   on_message(from, message, ready);
 }
 

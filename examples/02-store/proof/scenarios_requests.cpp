@@ -107,6 +107,17 @@ void limit_the_backlog(Scenario& s) {
   s.ask(3, put_bytes("b", 2), "written");
 }
 
+void limit_the_backlog_of_a_follower(Scenario& s) {
+  s.config().max_unsaved_bytes = 100;
+  s.launch();
+  s.ask(3, put_bytes("a", 1), "written");
+  s.stall_disk(1);
+  s.ask(3, put_bytes("b", 35), "written");
+  s.mark();
+  s.ask(3, Delete{"a"}, "written");
+  s.expect("the number of nodes that save the delete", s.writes().size(), 2);
+}
+
 // ---- Timeouts -----------------------------------------------------------------------------------
 
 void time_out(Scenario& s) {
@@ -182,6 +193,7 @@ Topic requests_topic() {
            {"the store may hold 165 bytes", 3, limit_the_total},
            {"two requests may be pending", 3, limit_pending_requests},
            {"100 bytes may wait for the disk", 3, limit_the_backlog},
+           {"100 bytes may wait for a follower's disk", 3, limit_the_backlog_of_a_follower},
            {"no replies arrive", 3, time_out},
            {"a read repeats its queries after --silence-ms", 3, retry_a_read},
            {"the nodes that a request needs crash", 3, give_up_early},

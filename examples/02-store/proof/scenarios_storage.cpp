@@ -151,6 +151,20 @@ void catch_up_slowly(Scenario& s) {
            s.count<Compare>(2, 1) + s.count<Compare>(3, 1), 0);
 }
 
+/// Read repairs are not part of a chunk, so they must not postpone its timeout.
+void retry_during_read_repairs(Scenario& s) {
+  miss_twelve_keys(s);
+  s.lose<Compare>("chunk requests");
+  s.boot(1);
+  s.wait(Scenario::heartbeat);
+  s.mark();
+  for (std::uint32_t number = 0; number < 12; ++number) {
+    s.request(2 + (number % 2), Get{sorted_key(number), Level::all});
+    s.wait(Scenario::heartbeat);
+  }
+  s.expect("the lost request", chunk_requests(s).empty() ? "still pending" : "retried", "retried");
+}
+
 void wait_for_the_disk(Scenario& s) {
   s.config().max_piece_bytes = 2 * entry_bytes;
   miss_twelve_keys(s);
@@ -293,6 +307,7 @@ Topic anti_entropy_topic() {
            {"no chunk is confirmed", 3, lose_chunk_replies},
            {"the stale node's disk is slow", 3, wait_for_the_disk},
            {"the stale node's link is slow", 3, catch_up_slowly},
+           {"a chunk request is lost during read repairs", 3, retry_during_read_repairs},
            {"only node 3 replies", 5, [](Scenario& s) { try_another_peer(s, 3); }},
            {"only node 5 replies", 5, [](Scenario& s) { try_another_peer(s, 5); }},
            {"clients keep writing", 3, pace_scans}}};

@@ -21,8 +21,8 @@ function captionIn(store: string, key: number, world: World): string {
 const versionIn = (store: View, key: number): number => store.edited[key]?.[1] ?? 0;
 
 /** Whether the old store took a change after the migrator had stopped reading its log. */
-function isLeftBehind(key: number, { views: { n3: migrator, n4: old } }: World): boolean {
-  return versionIn(old, key) > (migrator?.lastVersion ?? Infinity);
+function isLeftBehind(key: number, { views: { n3: migrator, n4: old, n5: copy } }: World): boolean {
+  return versionIn(old, key) > Math.max(versionIn(copy, key), migrator?.lastVersion ?? Infinity);
 }
 
 /** Whether the stores differ, although the scan has passed the key, no request is open and nobody follows the log. */
@@ -67,7 +67,7 @@ const lessonOf = (key: number): Lesson => ({
     },
     migrator: { draw: () => [], changed: () => "" },
     old_store: {
-      draw: (store, world) => drawStore(store, key, world, isLeftBehind(key, world) && "never copied"),
+      draw: (store, world) => drawStore(store, key, world, isLeftBehind(key, world) && "not copied"),
       badge: ({ closed }) => (closed ? ["closed"] : undefined),
     },
     new_store: {

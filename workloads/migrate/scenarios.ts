@@ -70,7 +70,7 @@ export const scenarios: Record<string, Scenario> = {
       "The migrator is about to put both web servers on hold, copy the last changes and switch. " +
       "Make it miss Pat's edit.",
     challenge: {
-      goal: all(patIsAcknowledged, holds("Old store", /never copied/)),
+      goal: all(patIsAcknowledged, holds("Old store", /not copied/)),
       miss: firstOf(
         [[not(patIsAcknowledged), "Pat must be told that his caption is saved. Delay instead of dropping."]],
         "Pat's edit reached the old store before the migrator's last look at the log, so it was copied.",

@@ -27,7 +27,7 @@ function itemsOf(photos: number[], world: World): Item[] {
 function drawServer({ albums, outgoing, answered }: View, shard: number, world: World) {
   const table: Record<string, { id: number }> = answered ?? albums[shard]?.answered ?? {};
   const entries = Object.entries(table).map(([client, { id }]) => `${world.name(client)}'s request ${id}`);
-  const gaps = lost(shard, world).map((name) => missing(name, "acknowledged, but lost"));
+  const gaps = lost(shard, world).map((name) => missing(name, "acknowledged, but missing"));
   return [
     tags("album", albums[shard] ? [...itemsOf(albums[shard].photos, world), ...gaps] : []),
     ...(outgoing[shard] ? [tags("copy to send", outgoing[shard].album.photos.map(photo))] : []),

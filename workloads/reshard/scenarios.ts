@@ -26,7 +26,7 @@ export const scenarios: Record<string, Scenario> = {
     lines: `100ms ${add(1, 1)}\n500ms ${MOVE}`,
     task: "The album is about to move to Server 2. Have Pat add a photo that is acknowledged, and then lost.",
     challenge: {
-      goal: holds(undefined, /but lost/),
+      goal: holds(undefined, /but missing/),
       miss: firstOf(
         [[not(isHealthy), "Bring every node back, so that the move can finish."]],
         "No photo is lost. Pat's must reach Server 1 after the copy has left, and before the ack arrives.",

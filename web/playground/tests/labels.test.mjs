@@ -4,7 +4,10 @@ import { test } from 'node:test';
 
 import { picture as broadcast } from '../../../workloads/broadcast/picture.ts';
 import { captionPicture } from '../../../workloads/cache/picture.ts';
+import { picture as migrate } from '../../../workloads/migrate/picture.ts';
 import { picture as outbox } from '../../../workloads/outbox/picture.ts';
+import { picture as reshard } from '../../../workloads/reshard/picture.ts';
+import { picture as saga } from '../../../workloads/saga/picture.ts';
 import { picture as twoPhaseCommit } from '../../../workloads/two-phase-commit/picture.ts';
 import { adapted } from '../systems/adapted.ts';
 
@@ -36,4 +39,21 @@ test('a lease that the cache keeps does not hide a stale value', () => {
   const messages = [{ body: { type: 'updated', value: 7, version: 1 } }];
   const operations = [{ request: { value: 7 }, reply: { type: 'write_ok' }, ends: 1 }];
   assert.deepEqual(labelsOf(captionPicture, 'cache', { views, messages, operations }), ['value 0: stale']);
+});
+
+test('a caption that reached the new store is not marked, whatever the migrator remembers', () => {
+  const store = { edited: { 1: ['Barn owl', 3] } };
+  const views = { n3: { lastVersion: 0 }, n4: store, n5: store };
+  assert.deepEqual(labelsOf(migrate, 'old_store', { self: 'n4', views }), ['Barn owl']);
+});
+
+test('a photo that another server keeps in its own way is not called lost', () => {
+  const views = { n1: { albums: { 0: { photos: [] } }, outgoing: {} }, n2: { sending: [7] } };
+  const operations = [{ request: { type: 'add', photo: 7 }, reply: { type: 'add_ok' } }];
+  assert.deepEqual(labelsOf(reshard, 'server', { views, operations }), ['photo 7: acknowledged, but missing']);
+});
+
+test('a balance is not called wrong while the shop tracks the order in its own way', () => {
+  const views = { n1: { sagas: {}, printing: [1] }, n2: { balances: { Pat: 6 } }, n3: { printed: {} } };
+  assert.deepEqual(labelsOf(saga, 'credits', { self: 'n2', views }), ['6 credits: 4 paid without a print']);
 });

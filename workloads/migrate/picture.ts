@@ -18,7 +18,7 @@ function captionIn(store: string, key: number, world: World): string {
   return hasRow ? "original" : "none";
 }
 
-const versionIn = (store: View, key: number): number => store.edited[key]?.[1] ?? 0;
+const versionIn = (store: View | undefined, key: number): number => store?.edited[key]?.[1] ?? 0;
 
 /** Whether the old store took a change after the migrator had stopped reading its log. */
 function isLeftBehind(key: number, { views: { n3: migrator, n4: old, n5: copy } }: World): boolean {

@@ -57,3 +57,8 @@ test('a balance is not called wrong while the shop tracks the order in its own w
   const views = { n1: { sagas: {}, printing: [1] }, n2: { balances: { Pat: 6 } }, n3: { printed: {} } };
   assert.deepEqual(labelsOf(saga, 'credits', { self: 'n2', views }), ['6 credits: 4 paid without a print']);
 });
+
+test('the old store is drawn while the new store has no view', () => {
+  const views = { n4: { edited: { 1: ['Barn owl', 3] } } };
+  assert.deepEqual(labelsOf(migrate, 'old_store', { self: 'n4', views }), ['Barn owl']);
+});

@@ -14,11 +14,13 @@ std::vector<Write> split(Write write) {
   }
   if (bytes <= max_bytes) return {std::move(write)};
 
-  Json records = Json::array();  // [key, value], or [key] to erase it
+  std::string text;  // a JSON array of [key, value], or [key] to erase it
   for (const Saved& one : write.records) {
-    records.push(one.value ? Json::array({one.key, one.value->value()}) : Json::array({one.key}));
+    text += (text.empty() ? "[[" : ",[") + Json(one.key).dump();
+    if (one.value) text.append(",").append(one.value->json.view());
+    text += "]";
   }
-  const std::string text = records.dump();
+  text += "]";
   std::vector<Write> parts;
   for (std::size_t at = 0; at < text.size(); at += max_bytes) {
     Write& part = parts.emplace_back();

@@ -139,9 +139,14 @@ disk::IoResult<void> SimFileSystem::sync_folder() {
   if (fails_this_time()) {
     return error(disk::IoErrorKind::io, "sync", "folder", "input/output error");
   }
-  synced_folder_ = folder_;
+  // A log may have thousands of segments, so adding a file must not visit all the others.
+  bool unlinks_a_file = false;
+  for (const Change& change : changes_) {
+    unlinks_a_file = unlinks_a_file || synced_folder_.contains(change.name);
+    apply(synced_folder_, change);
+  }
   changes_.clear();
-  drop_unnamed();
+  if (unlinks_a_file) drop_unnamed();
   return {};
 }
 

@@ -33,6 +33,8 @@ NO_VERDICT = 4
 RESULTS = {0: "passed", NOT_KEPT: "failed", mine.DOES_NOT_BUILD: "build-error", NO_VERDICT: "not-checked"}
 MAX_CAUSE_LENGTH = 300
 NOT_RECORDED = "A pass with --seeds is not recorded, and does not advance the step."
+TOO_MUCH_WORK = ("The simulator used that time itself. Your code may send or save too much, for example from a very\n"
+                 "short retry timer.\n\nTo see what it sends and saves (stop with Ctrl-C):")
 LINES_BEFORE, LINES_AFTER = 36, 2  # of an investigation's failing run, around its symptom
 
 
@@ -360,6 +362,9 @@ def show_first(verdict: build.Verdict, answer: Answer) -> None:
 
 def explain_first(verdict: build.Verdict, answer: Answer, results: Results) -> None:
     exercise, run = answer.exercise, first_run(verdict)
+    if run["checker"] == "hang" and not answer.is_compiled:  # a replay would have no time limit, and no stack to show
+        print(f"\nbroken: hang: {run['what']}\n{TOO_MUCH_WORK}\n  {replay_line(answer, run['seed'])}")
+        return
     replay = build.replay_command(answer.simulator(), len(exercise.solution.keeps), run["seed"])
     with progress.showing(f"shrinking seed {run['seed']}") as shown:
         explanation = "" if run["checker"] == "hang" else build.explain(replay, shown.report)

@@ -158,6 +158,16 @@ class Check(TestCase):
         for failure in [{"first": found}, {"tests": build.Tests(2, [], "Aborted")}]:
             self.assertIn("  at my/worker-dies/queue.cpp:1: ", self.check(**failure)[1])
 
+    def test_a_run_of_a_script_that_timed_out_is_not_repeated(self):
+        found = verdict()
+        found.first["hang"] = {"seed": 7, "what": "still running", "checker": "hang"}
+        answer = Answer(read_exercises("python")["relay"], self.mine / "relay")
+        commands.write_files(answer.exercise.starter(), answer.folder)
+        with mock.patch.object(crashes, "native_stack", return_value="") as replay:
+            _, said = words_of(lambda: check.explain_first(found, answer, check.Results()))
+        replay.assert_not_called()
+        self.assertRegex(said, r"(?s)still running\n.*retry timer.*--seed 7\n$")
+
     def test_what_breaks_no_promise_is_no_success_either(self):
         found = verdict()
         found.first["contract"] = {"seed": 7, "what": "it answers twice", "checker": "contract"}

@@ -336,8 +336,9 @@ class SweepRun {
 
   std::int64_t usual_requests() const {
     // Each request that is stuck may cost a retry every second.
+    const bool keeps_retrying = sweep_.is_constrained() || target_.kind == Fault::one_way;
     const bool is_slow = run_.shape == Shape::awake || run_.shape == Shape::backoff ||
-                         (run_.shape == Shape::at_limit && sweep_.is_constrained());
+                         (run_.shape == Shape::at_limit && keeps_retrying);
     const std::int64_t most = is_slow ? 20 : 60;
     const std::int64_t asked = settings_.number("requests");
     return asked > 0 ? std::min(asked, most) : most;

@@ -156,6 +156,13 @@ class Exercises(unittest.TestCase):
                 self.assertEqual({seconds(one["by"]) > 0 for one in fields}, {True, False}, role)
 
     @for_each_check
+    def test_a_long_one_way_partition_has_few_requests_because_every_retry_is_executed(self, check):
+        for faults, times in check.runs.values():
+            for fault in faults:
+                if fault.kind == "one-way" and fault.length >= TEN_MINUTES:
+                    self.assertLessEqual(sum(time < fault.end for time in times), 20)
+
+    @for_each_check
     def test_each_role_restarts_repeatedly_during_each_other_fault(self, check):
         exclusive = check.settings["exclusive"].split(",")
         for role in (role for kind, role, _, _ in check.timed() if kind == "crash"):

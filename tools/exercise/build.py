@@ -32,6 +32,8 @@ NO_SANITIZERS = ("note: the sanitizers do not work on this machine, so this chec
 STORY_LINES = 30
 RESTART_INTERVAL = 10  # exercises/harness/main.cpp runs every tenth seed with restarts
 HANG_SECONDS = 20  # of processor time, for the unit tests or one seed: then it is an endless loop
+SWEEP_HANG_SECONDS = 60  # a run of the sweep simulates many minutes, in C++ under sanitizers
+FIRST_SWEEP_SEED = 1_000_000  # as in lib/generic/sweep.hpp
 
 
 @dataclass
@@ -334,6 +336,11 @@ def faults_of(simulator: list[str]) -> Faults:
     return Faults(told["tried"], range(told["first_seed"], told["first_seed"] + told["seeds"]))
 
 
+def time_limit(seed: int) -> list[str]:
+    """The simulator's flag that limits the processor time of each run up to this seed."""
+    return ["--seed-seconds", str(SWEEP_HANG_SECONDS if seed >= FIRST_SWEEP_SEED else HANG_SECONDS)]
+
+
 def replay_command(simulator: list[str], promises: int, seed: int) -> list[str]:
     return [*simulator, "--promises", str(promises), "replay", "--seed", str(seed)]
 
@@ -345,10 +352,11 @@ def transcript(replay: list[str]) -> list[str]:
 
 
 def explain(replay: list[str], on_progress: Callable[[str], None] = lambda line: None) -> str:
-    """The explanation of a failing seed, or why its run cannot be repeated. Empty if the simulator has neither."""
+    """The explanation of a failing seed, or why its run cannot be repeated. Empty if the simulator has neither.
+    `replay` comes from replay_command(), and so ends with the seed."""
     errors = []
     with tempfile.TemporaryFile("w+", errors="replace") as output, subprocess.Popen(
-        [*replay, "--explain", "--seed-seconds", str(HANG_SECONDS)], cwd=ROOT, stdout=output, stderr=subprocess.PIPE,
+        [*replay, "--explain", *time_limit(int(replay[-1]))], cwd=ROOT, stdout=output, stderr=subprocess.PIPE,
         text=True, errors="replace",
     ) as running:
         for line in running.stderr or ():

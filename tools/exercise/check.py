@@ -255,7 +255,7 @@ def run_seeds(answer: Answer, tests_pass: bool, chosen: range | None = None) -> 
 
     def run(first: int, last: int, *flags: str) -> build.Verdict:
         return build.simulate(answer.simulator(), len(exercise.solution.keeps), first, last, *flags,
-                              "--seed-seconds", str(build.HANG_SECONDS))
+                              *build.time_limit(last))
 
     if chosen is not None:
         return run(chosen[0], chosen[-1], "--first")

@@ -106,7 +106,7 @@ def run_of(answer: Answer, seed: int) -> Run:
 def shrunk_run_of(answer: Answer, seed: int) -> Run:
     promises = ["--promises", str(len(answer.exercise.solution.keeps))]
     plan = re.search(r"(?s)sim-plan .*", output_of([*answer.simulator(), *promises, "plan", "--seed", str(seed),
-                                                    "--shrink", "--seed-seconds", str(build.HANG_SECONDS)]))
+                                                    "--shrink", *build.time_limit(seed)]))
     if not plan:  # the failure does not repeat
         return run_of(answer, seed)
     file = answer.home / "shrunk.plan"

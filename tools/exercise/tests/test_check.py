@@ -168,6 +168,12 @@ class Check(TestCase):
         replay.assert_not_called()
         self.assertRegex(said, r"(?s)still running\n.*retry timer.*--seed 7\n$")
 
+    def test_the_long_runs_of_the_sweep_get_more_time_than_ordinary_seeds(self):
+        with mock.patch.object(check, "faults_of", return_value=build.Faults(sweep=range(1_000_000, 1_000_030))):
+            self.check()
+        self.assertEqual([call.args[-2:] for call in self.simulate.call_args_list],
+                         [("--seed-seconds", "20"), ("--seed-seconds", "60")])
+
     def test_what_breaks_no_promise_is_no_success_either(self):
         found = verdict()
         found.first["contract"] = {"seed": 7, "what": "it answers twice", "checker": "contract"}

@@ -341,6 +341,12 @@ def time_limit(seed: int) -> list[str]:
     return ["--seed-seconds", str(SWEEP_HANG_SECONDS if seed >= FIRST_SWEEP_SEED else HANG_SECONDS)]
 
 
+def last_seed(arguments: list[str]) -> int:
+    """The highest seed in a simulator's arguments, or 0 if they name none."""
+    named = re.search(r"--seeds? (?:\d+\.\.)?(\d{1,20})", " ".join(arguments))
+    return int(named[1]) if named else 0
+
+
 def replay_command(simulator: list[str], promises: int, seed: int) -> list[str]:
     return [*simulator, "--promises", str(promises), "replay", "--seed", str(seed)]
 
@@ -352,11 +358,10 @@ def transcript(replay: list[str]) -> list[str]:
 
 
 def explain(replay: list[str], on_progress: Callable[[str], None] = lambda line: None) -> str:
-    """The explanation of a failing seed, or why its run cannot be repeated. Empty if the simulator has neither.
-    `replay` comes from replay_command(), and so ends with the seed."""
+    """The explanation of a failing seed, or why its run cannot be repeated. Empty if the simulator has neither."""
     errors = []
     with tempfile.TemporaryFile("w+", errors="replace") as output, subprocess.Popen(
-        [*replay, "--explain", *time_limit(int(replay[-1]))], cwd=ROOT, stdout=output, stderr=subprocess.PIPE,
+        [*replay, "--explain", *time_limit(last_seed(replay))], cwd=ROOT, stdout=output, stderr=subprocess.PIPE,
         text=True, errors="replace",
     ) as running:
         for line in running.stderr or ():

@@ -201,8 +201,8 @@ def faults_of(answer: Answer) -> build.Faults:
 def warn_of_advisory(answer: Answer, results: Results) -> None:
     """Answers that were correct before this promise was checked must still pass."""
     exercise, simulator = answer.exercise, answer.advisory_simulator()
-    verdict = build.simulate(simulator, 1, 0, max(1, exercise.seeds // SAMPLE) - 1, "--first",
-                             "--seed-seconds", str(build.HANG_SECONDS))
+    last = max(1, exercise.seeds // SAMPLE) - 1
+    verdict = build.simulate(simulator, 1, 0, last, "--first", *build.time_limit(last))
     if not verdict.first and not verdict.crashed:
         return
     results.warning = exercise.solution.advisory

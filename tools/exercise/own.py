@@ -23,7 +23,6 @@ from workloads import FILES, RECORD, read_workloads
 
 SIMULATOR = "exercises/exercise_workloads"
 DEFAULT_SEEDS = ["--seeds", "0..199", "--first"]
-HANG_SECONDS = 10
 MAX_NAME = 60
 
 
@@ -129,7 +128,7 @@ def simulate(what: str, workload: str, words: list[str]) -> int:
     flags, rest = parser.parse_known_args(words)
     if what == "sim" and not {"--seeds", "--plan", "--exhaustive"} & set(rest):
         rest += DEFAULT_SEEDS
-    rest = [what, "--seed-seconds", str(HANG_SECONDS), *rest]
+    rest = [what, *build.time_limit(build.last_seed(rest)), *rest]
     if flags.core:
         if error := build.build([], [SIMULATOR]).error:
             raise Broken(f"the simulator does not build:\n\n{error}")

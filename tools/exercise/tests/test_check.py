@@ -15,6 +15,7 @@ import check
 import commands
 import crashes
 import mine
+import own
 import prove
 from answers import Answer
 from exercises import Variant, read_exercises
@@ -173,6 +174,15 @@ class Check(TestCase):
             self.check()
         self.assertEqual([call.args[-2:] for call in self.simulate.call_args_list],
                          [("--seed-seconds", "20"), ("--seed-seconds", "60")])
+
+    def test_a_run_that_the_reader_repeats_gets_as_much_time_as_in_the_check(self):
+        limits = {"replay --seed 7": "20", "replay --seed 1000003 --explain": "60", "sim": "20",
+                  "sim --seeds 999990..1000049": "60", "replay --plan 1000003": "20", "replay --seed x": "20"}
+        for command, seconds in limits.items():
+            what, *flags = command.split()
+            with mock.patch.object(build, "build", return_value=build.Built()), mock.patch("subprocess.call") as call:
+                own.simulate(what, "broadcast", ["--core", "my-core", *flags])
+            self.assertIn(f"{what} --seed-seconds {seconds} ", " ".join(call.call_args.args[0]), command)
 
     def test_what_breaks_no_promise_is_no_success_either(self):
         found = verdict()

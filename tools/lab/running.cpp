@@ -243,10 +243,10 @@ int change(const Paths& paths, const std::string& what, const std::string& asked
   if (!named) return report(named.error());
   const std::string& name = *named;
   const auto state_of = [&]() -> std::optional<ProcessRecord> {
-    const auto record = read_record(paths.run);
-    if (!record) return std::nullopt;
-    const auto found = std::ranges::find(record->processes, name, &ProcessRecord::name);
-    return found == record->processes.end() ? std::nullopt : std::optional(*found);
+    const auto latest = read_record(paths.run);
+    if (!latest) return std::nullopt;
+    const auto found = std::ranges::find(latest->processes, name, &ProcessRecord::name);
+    return found == latest->processes.end() ? std::nullopt : std::optional(*found);
   };
   const auto before = state_of();
   const auto told = ask_supervisor(paths.run, {what, name});

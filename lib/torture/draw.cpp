@@ -95,15 +95,21 @@ class Drawing {
     }
   }
 
+  /// The nodes are drawn before the time. Compilers evaluate a call's arguments in different
+  /// orders.
+  void crash_at_random_time(const std::vector<NodeId>& nodes) {
+    crash_at(any_time(), nodes, ms(1'500));
+  }
+
   /// Of one node, of several, and of the whole house: what one disk has lost others may have, but
   /// what all had in memory alone is gone.
   void draw_crashes() {
     for (std::uint32_t count = between(prng_, 1, 2); count > 0; --count) {
-      crash_at(any_time(), some_nodes(1, 1), ms(1'500));
+      crash_at_random_time(some_nodes(1, 1));
     }
     const std::uint32_t groups = cluster_.nodes < 3 ? 0 : between(prng_, 0, 2);
     for (std::uint32_t count = groups; count > 0; --count) {
-      crash_at(any_time(), some_nodes(2, cluster_.nodes - 1), ms(1'500));
+      crash_at_random_time(some_nodes(2, cluster_.nodes - 1));
     }
     // Far enough from each other that the cluster is at work again.
     const std::uint32_t count = power_ ? between(prng_, 3, 4) : 1;

@@ -26,6 +26,8 @@ if(CMAKE_UNITY_BUILD)
   if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
     list(APPEND LAB_WARNINGS -Wno-subobject-linkage)
   endif()
+else()
+  list(APPEND LAB_WARNINGS -Wno-error=shadow)  # CI builds few targets file by file
 endif()
 # Sizes have 64 bits in what is stored and sent, and 32 in this memory, which is never larger.
 if(LAB_WASM)

@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 3.25)
-project(distributed_systems_course VERSION 0.6.0 LANGUAGES CXX)
+project(distributed_systems_course VERSION 0.7.0 LANGUAGES CXX)
 
 set(CMAKE_CXX_STANDARD 23)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
@@ -27,6 +27,7 @@ if(NOT DEFINED CMAKE_CXX_COMPILER_LAUNCHER)
   set(CMAKE_CXX_COMPILER_LAUNCHER sh ${PROJECT_SOURCE_DIR}/cmake/with-ccache)
 endif()
 
+include(cmake/library_search.cmake)
 include(cmake/lab.cmake)
 # lld, which the playgrounds need anyway, links a program with sanitizers several times as fast.
 find_program(LAB_LLD ld.lld-19)

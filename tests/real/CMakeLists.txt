@@ -33,6 +33,7 @@ function(lab_systems_tested_by result name text)
 endfunction()
 
 set(quick_modules test_start test_crash test_stored)
+set(CMAKE_FIND_USE_SYSTEM_ENVIRONMENT_PATH ON)  # ./lab puts its Python on the PATH
 find_package(Python3 COMPONENTS Interpreter)
 if(NOT LAB_TEST_PARTS OR NOT Python3_FOUND)
   return()

@@ -1,5 +1,6 @@
 """The way through a container, with a docker that only writes down what it is asked for."""
 
+import contextlib
 import json
 import re
 import shutil
@@ -174,7 +175,19 @@ class GoingIn(ContainerMachine):
         node.write_text("#!/bin/sh")
         self.assertIn("cannot see", self.lab("maelstrom", "test", "--bin", str(node)).stderr)
 
+    def test_run_refuses_a_working_folder_that_the_container_cannot_see(self):
+        for folder, status in [("..", 1), ("build/mine", 1), ("my/my-raft", 0)]:
+            (self.root / folder).mkdir(parents=True, exist_ok=True)
+            with contextlib.chdir(self.root / folder):
+                self.assertEqual(self.lab("run", "pwd").returncode, status)
+        self.assertIn("--workdir /course/my/my-raft ", self.inside())
+
+    def test_docker_is_told_to_print_no_advertisement(self):
+        self.environment["INSIDE"] = '[ "$DOCKER_CLI_HINTS" = false ]'
+        self.ok("sim", "queue")
+
     def test_run_leaves_the_flags_of_its_command_alone(self):
+        self.enterContext(contextlib.chdir(self.root))
         self.ok("run", "--yes", "program", "-y", "--container", "--help")
         self.assertTrue(self.inside().endswith(" run program -y --container --help "), self.inside())
 
@@ -328,6 +341,7 @@ class Elsewhere(ContainerMachine):
         self.ok("up", "queue", "-d", "--port=queue=14200")
         self.ok("up", "queue", "chat", "-d", "--port=queue=14200", "--port=chat=14300")
         self.assertEqual(self.published(), [f"127.0.0.1:{port}:{port}" for port in (14302, 14300, 14301)])
+        self.enterContext(contextlib.chdir(self.root))
         self.ok("run", "server", "--port", "14209", "--peer-port", "14219")
         self.assertEqual(self.published(), ["127.0.0.1:14209:14209"])
         for flags, port in [([], 9090), (["--port=19090"], 19090)]:

@@ -10,6 +10,7 @@ visitors=$LAB_HOME/container # a file for each ./lab that is in it, named after 
 because=''                   # why a command goes this way; choose_way says it
 # Read before limit_build_jobs sets it: this machine's cores and memory may not be the engine's.
 requested_jobs=${CMAKE_BUILD_PARALLEL_LEVEL:-}
+export DOCKER_CLI_HINTS=false # Docker Desktop's advertisement would read as the course's next step
 
 # ---- The engine ---------------------------------------------------------------------------------
 
@@ -246,6 +247,7 @@ nothing_runs() { # nothing_runs COMMAND ARGUMENTS...: before the first ./lab up
 }
 
 go_into_container() { # go_into_container COMMAND ARGUMENTS...
+  [ "$1" != run ] || require_visible_folder
   if ! engine_answers; then
     mend=()
     mend_engine

@@ -75,6 +75,15 @@ see_from_inside() { # see_from_inside COMMAND PREVIOUS_WORD WORD: sets $seen
     "Nothing was run. Use a path in $LAB_ROOT/my, which Git ignores."
 }
 
+require_visible_folder() { # a program that ./lab run starts may read and write its working folder
+  case $(where_it_lies .)/ in
+    "$LAB_ROOT"/build/* | "$LAB_ROOT"/.lab/* | "$LAB_ROOT"/node_modules/*) ;; # the container has its own
+    "$LAB_ROOT"/*) return 0 ;;
+  esac
+  fail "the container cannot see the folder that you are in, $LAB_FROM." \
+    "Nothing was run. Work in $LAB_ROOT, or move your project into its folder my/."
+}
+
 translate_paths() { # translate_paths COMMAND ARGUMENTS...: sets $place and $arguments
   local word flag previous='' seen
   place=$(cd "$LAB_FROM" && pwd -P)

@@ -429,6 +429,24 @@ void weigh_interest(const std::vector<Step>& steps, std::vector<Facts>& all) {
   }
 }
 
+/// Shrinking removes the requests that a failure does not need. If few remain, all are shown, even
+/// those about another topic.
+void keep_few_requests(const Trace& trace, std::vector<Facts>& all) {
+  constexpr std::size_t few = 5;
+  std::set<RequestKey> unseen;
+  for (std::size_t i = 0; i < trace.run.keys.size(); ++i) {
+    if (!trace.run.history.operations[i].is_final) unseen.insert(trace.run.keys[i]);
+  }
+  if (unseen.size() > few) return;
+  for (std::size_t i = 0; i < all.size(); ++i) {
+    for (const RequestKey& key : trace.steps[i].requests) {
+      if (unseen.erase(key) == 0) continue;
+      all[i].relevance = of_blamed;
+      all[i].interest = std::max(all[i].interest, 1.9);  // just below a blamed step
+    }
+  }
+}
+
 bool is_lost_for_good(const std::vector<Step>& steps, std::size_t index) {
   const Step& step = steps[index];
   for (std::size_t i = 0; i < step.actions.size(); ++i) {
@@ -485,6 +503,7 @@ std::vector<Cause> causes_of(const Trace& trace, std::size_t limit) {
   }
   spread(trace.steps, all);
   weigh_interest(trace.steps, all);
+  keep_few_requests(trace, all);
   if (trace.rejected) all[trace.rejected->step].interest = 4;  // above all others
   const auto score = [](const Facts& facts) { return facts.relevance * facts.interest; };
   std::vector<Cause> causes;

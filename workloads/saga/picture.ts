@@ -23,7 +23,7 @@ function balanceOf(member: string, balance: number, { views, operations }: World
   const due = printed.reduce((rest, { request }) => rest - request.price, OPENING_BALANCE);
   const isSettled = views.n1?.sagas && Object.keys(views.n1.sagas).length === 0;
   const text = credits(balance);
-  if (balance > due) return marked(text, `should be ${due}`);
+  if (balance > due) return marked(text, `began with ${OPENING_BALANCE}; prints cost ${OPENING_BALANCE - due}`);
   return isSettled && balance < due ? marked(text, `${due - balance} paid without a print`) : text;
 }
 

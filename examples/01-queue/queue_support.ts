@@ -303,24 +303,27 @@ function decode(wire: Json): Json {
   return item;
 }
 
+type Fields<T> = Record<keyof T, 1> & Record<string, 1>; // all of T's, and some that only the full server uses
+type FieldsByType<T extends { type: string }> = { [One in T as One["type"]]: Fields<One> };
+
 /** What is sent or saved of each kind of object. A spread, such as { ...task }, may bring other fields along. */
-const FIELDS: Record<string, string[] | undefined> = {
-  enqueued: ["type", "tasks"],
-  leased: ["type", "tasks"],
-  dead_letters: ["type", "tasks", "more"],
-  done: ["type"],
-  refused: ["type", "reason", "retry_after_ms"],
-  LeasedTask: ["task", "payload", "expires_at", "attempt", "max_attempts", "token"],
-  DeadLetter: ["task", "queue", "payload", "attempts", "max_attempts", "enqueued_at", "state"],
-  task_enqueued: ["type", "task", "at", "queue", "payload", "delay_ms", "max_attempts", "hops"],
-  task_leased: ["type", "task", "at", "token", "worker", "attempt", "visibility_ms"],
-  lease_extended: ["type", "task", "at", "visibility_ms"],
-  task_returned: ["type", "task", "at", "reason", "delay_ms"],
-  task_failed: ["type", "task", "at", "reason"],
-  task_completed: ["type", "task", "at"],
-  task_retried: ["type", "task"],
-  task_dropped: ["type", "task"],
-};
+const FIELDS: Record<string, Record<string, 1>> = {
+  enqueued: { type: 1, tasks: 1 },
+  leased: { type: 1, tasks: 1 },
+  dead_letters: { type: 1, tasks: 1, more: 1 },
+  done: { type: 1 },
+  refused: { type: 1, reason: 1, retryAfterMs: 1 },
+  LeasedTask: { task: 1, payload: 1, expiresAt: 1, attempt: 1, maxAttempts: 1, token: 1 },
+  DeadLetter: { task: 1, queue: 1, payload: 1, attempts: 1, maxAttempts: 1, enqueuedAt: 1, state: 1 },
+  task_enqueued: { type: 1, task: 1, at: 1, queue: 1, payload: 1, delayMs: 1, maxAttempts: 1, hops: 1 },
+  task_leased: { type: 1, task: 1, at: 1, token: 1, worker: 1, attempt: 1, visibilityMs: 1 },
+  lease_extended: { type: 1, task: 1, at: 1, visibilityMs: 1 },
+  task_returned: { type: 1, task: 1, at: 1, reason: 1, delayMs: 1 },
+  task_failed: { type: 1, task: 1, at: 1, reason: 1 },
+  task_completed: { type: 1, task: 1, at: 1 },
+  task_retried: { type: 1, task: 1 },
+  task_dropped: { type: 1, task: 1 },
+} satisfies FieldsByType<Result | Change> & { LeasedTask: Fields<LeasedTask>; DeadLetter: Fields<DeadLetter> };
 
 /** A failed check lists these fields, because an extra field may be a misspelled optional field. */
 function reportIgnored(kind: string, field: string): void {
@@ -332,7 +335,8 @@ function encode(item: object, kind: string): Json {
   for (const [key, value] of Object.entries(item)) {
     const name = key.replace(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`);
     if (value === undefined) continue;
-    if (FIELDS[kind]?.includes(name) === false) reportIgnored(kind, key);
+    const field = key.replace(/_(.)/g, (_, letter) => letter.toUpperCase()); // either spelling is accepted
+    if (kind in FIELDS && !FIELDS[kind][field]) reportIgnored(kind, key);
     else if (name === "token") wire.lease = { incarnation: value.split("-")[0], number: value.split("-")[1] };
     else if (name === "payload") wire.payload = Buffer.from(value).toString("base64");
     else if (name === "task") wire.task = String(value);

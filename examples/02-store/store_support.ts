@@ -195,27 +195,31 @@ function callingLine(): string {
 /** Fields that the protocol requires, but only the complete node uses. */
 const UNUSED: Record<string, object> = { heartbeat: { hears_majority: true, copies: "0" }, compare: { after: "" } };
 
+type Fields<T> = Record<keyof T, 1> & Record<string, 1>; // all of T's, and some that only the full server uses
+type FieldsByType<T extends { type: string }> = { [One in T as One["type"]]: Fields<Omit<One, "type">> };
+
 /** What is sent or saved of each kind of object. A spread, such as { ...entry }, may bring other fields along. */
-const FIELDS: Record<string, string[] | undefined> = {
-  version: ["epoch", "number"],
-  known: ["epoch", "number"],
-  versions: ["key", "version"],
-  entry: ["key", "version", "value"],
-  promise: ["epoch"],
-  written: ["version"],
-  found: ["value", "version"],
-  missing: ["version"],
-  refused: ["reason"],
-  unknown: [],
-  heartbeat: ["epoch", "leader", "hears_majority", "copies"],
-  stand: ["epoch"],
-  promised: ["epoch"],
-  replicate: ["epoch", "number", "entry"],
-  repair: ["number", "entry"],
-  ask: ["number", "key", "known"],
-  has: ["number", "version", "value"],
-  compare: ["versions", "after"],
-};
+const FIELDS: Record<string, Record<string, 1>> = {
+  version: { epoch: 1, number: 1 },
+  known: { epoch: 1, number: 1 },
+  versions: { key: 1, version: 1 },
+  entry: { key: 1, version: 1, value: 1 },
+  promise: { epoch: 1 },
+  written: { version: 1 },
+  found: { value: 1, version: 1 },
+  missing: { version: 1 },
+  refused: { reason: 1 },
+  unknown: {},
+  heartbeat: { epoch: 1, leader: 1, hears_majority: 1, copies: 1 },
+  stand: { epoch: 1 },
+  promised: { epoch: 1 },
+  replicate: { epoch: 1, number: 1, entry: 1 },
+  repair: { number: 1, entry: 1 },
+  ask: { number: 1, key: 1, known: 1 },
+  has: { number: 1, version: 1, value: 1 },
+  compare: { versions: 1, after: 1 },
+} satisfies FieldsByType<DiskRecord | Result | Message> &
+  Record<"version" | "known", Fields<Version>> & { versions: Fields<Compare["versions"][0]> };
 
 /** A failed check lists these fields, because an extra field may be a misspelled optional field. */
 function reportIgnored(kind: string, field: string): void {
@@ -232,7 +236,7 @@ function toWire(value: unknown, name = ""): unknown {
   const kind = name || (value as Message).type; // only the outermost object has a type
   const wire: Record<string, unknown> = {};
   for (const [key, field] of Object.entries(value)) {
-    if (FIELDS[kind]?.includes(key) === false && (name || key !== "type")) reportIgnored(kind, key);
+    if (kind in FIELDS && !FIELDS[kind][key] && (name || key !== "type")) reportIgnored(kind, key);
     else wire[key] = toWire(field, key);
   }
   return wire;

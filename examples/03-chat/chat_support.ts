@@ -212,25 +212,28 @@ function callingLine(): string {
   return inStep.match(/\/((?!\w+_support\.)[\w.-]+\.ts:\d+):\d/)?.[1] ?? "";
 }
 
+type Fields<T> = Record<keyof T, 1> & Record<string, 1>; // all of T's, and some that only the full server uses
+type FieldsByType<T extends { type: string }> = { [One in T as One["type"]]: Fields<One> };
+
 /** What is sent or saved of each kind of object. A spread, such as { ...say }, may bring other fields along. */
-const FIELDS: Record<string, string[] | undefined> = {
-  Message: ["room", "number", "id", "from", "text", "at"],
-  Follow: ["room", "last", "people"],
-  join: ["type", "room", "name", "after", "log"],
-  leave: ["type", "room", "delete_room"],
-  say: ["type", "room", "id", "text", "seen"],
-  read: ["type", "room", "before"],
-  presence: ["type", "room", "people", "others"],
-  joined: ["type", "room", "first", "last", "log"],
-  left: ["type", "room"],
-  said: ["type", "room", "id", "number"],
-  page: ["type", "messages"],
-  refused: ["type", "room", "id", "reason"],
-  report: ["type", "rooms"],
-  forward: ["type", "question", "name", "command"],
-  answer: ["type", "question", "result"],
-  news: ["type", "room", "last", "messages"],
-};
+const FIELDS: Record<string, Record<string, 1>> = {
+  Message: { room: 1, number: 1, id: 1, from: 1, text: 1, at: 1 },
+  Follow: { room: 1, last: 1, people: 1 },
+  join: { type: 1, room: 1, name: 1, after: 1, log: 1 },
+  leave: { type: 1, room: 1, delete_room: 1 },
+  say: { type: 1, room: 1, id: 1, text: 1, seen: 1 },
+  read: { type: 1, room: 1, before: 1 },
+  presence: { type: 1, room: 1, people: 1, others: 1 },
+  joined: { type: 1, room: 1, first: 1, last: 1, log: 1 },
+  left: { type: 1, room: 1 },
+  said: { type: 1, room: 1, id: 1, number: 1 },
+  page: { type: 1, messages: 1 },
+  refused: { type: 1, room: 1, id: 1, reason: 1 },
+  report: { type: 1, rooms: 1 },
+  forward: { type: 1, question: 1, name: 1, command: 1 },
+  answer: { type: 1, question: 1, result: 1 },
+  news: { type: 1, room: 1, last: 1, messages: 1 },
+} satisfies FieldsByType<Command | Result | PeerMessage> & { Message: Fields<Message>; Follow: Fields<Follow> };
 
 /** A failed check lists these fields, because an extra field may be a misspelled optional field. */
 function reportIgnored(kind: string, field: string): void {
@@ -240,7 +243,7 @@ function reportIgnored(kind: string, field: string): void {
 function declared<Item extends object>(item: Item, kind: string): Item {
   const kept = {} as Item;
   for (const field in item) {
-    if (FIELDS[kind]?.includes(field) === false) reportIgnored(kind, field);
+    if (kind in FIELDS && !FIELDS[kind][field]) reportIgnored(kind, field);
     else kept[field] = item[field];
   }
   return kept;

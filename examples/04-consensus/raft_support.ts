@@ -426,14 +426,14 @@ function isSameEntry(one: WireEntry, other: WireEntry): boolean {
 }
 
 /** What is sent of each type of message. A spread, such as { ...request }, may bring other fields along. */
-const FIELDS: Record<string, string[] | undefined> = {
-  RequestVote: ["type", "term", "lastLogIndex", "lastLogTerm"],
-  RequestVoteReply: ["type", "term", "voteGranted"],
-  RequestPreVote: ["type", "term", "lastLogIndex", "lastLogTerm"],
-  RequestPreVoteReply: ["type", "term", "askedTerm", "voteGranted"],
-  AppendEntries: ["type", "term", "prevLogIndex", "prevLogTerm", "entries", "leaderCommit"],
-  AppendEntriesReply: ["type", "term", "success", "matchIndex", "conflictIndex"],
-};
+const FIELDS: Record<string, Record<string, 1>> = {
+  RequestVote: { type: 1, term: 1, lastLogIndex: 1, lastLogTerm: 1 },
+  RequestVoteReply: { type: 1, term: 1, voteGranted: 1 },
+  RequestPreVote: { type: 1, term: 1, lastLogIndex: 1, lastLogTerm: 1 },
+  RequestPreVoteReply: { type: 1, term: 1, askedTerm: 1, voteGranted: 1 },
+  AppendEntries: { type: 1, term: 1, prevLogIndex: 1, prevLogTerm: 1, entries: 1, leaderCommit: 1 },
+  AppendEntriesReply: { type: 1, term: 1, success: 1, matchIndex: 1, conflictIndex: 1 },
+} satisfies { [One in Message as One["type"]]: Record<keyof One, 1> };
 
 /** A failed check lists these fields, because an extra field may be a misspelled optional field. */
 function reportIgnored(kind: string, field: string): void {
@@ -441,7 +441,8 @@ function reportIgnored(kind: string, field: string): void {
 }
 
 function encode(message: Message): WireMessage {
-  for (const field in message) if (FIELDS[message.type]?.includes(field) === false) reportIgnored(message.type, field);
+  const known = FIELDS[message.type];
+  for (const field in message) if (known && !known[field]) reportIgnored(message.type, field);
   const term = String(message.term);
   switch (message.type) {
     case "RequestVote":

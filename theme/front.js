@@ -29,7 +29,7 @@
       make('div', {}, make('strong', {}, title), make('p', {}, ...cells[2].childNodes), status),
       make('ul', {}, ...links.map((link) => make('li', {}, link))),
     );
-    return { item, status, links, pages: links.map((link) => progress.nameOf(link.href)) };
+    return { item, status, pages: links.map((link) => progress.nameOf(link.href)) };
   });
   const total = make('p', { className: 'map-total' });
   table.parentElement?.replaceWith(total, make('ol', { className: 'map' }, ...sessions.map(({ item }) => item)));
@@ -37,19 +37,21 @@
   /** @type {(count: number, noun: string) => string} */
   const counted = (count, noun) => `${count} ${noun}${count === 1 ? '' : 's'}`;
 
+  /** @type {(page: string) => string} */
+  const partOf = (page) => progress.partOf(course.root + page);
+
   /** @param {HTMLAnchorElement} button */
   function showProgress(button) {
     const done = progress.listed(progress.KEYS.done);
     const solved = [...progress.listed(progress.KEYS.solved)];
     const pages = sessions.flatMap((session) => session.pages);
-    const last = pages.indexOf(course.load(progress.KEYS.last) ?? '');
-    const next = [...pages.slice(Math.max(last, 0)), ...pages].find((page) => !done.has(page));
+    const next = place.next(routes.followed()?.pages);
     const finished = pages.filter((page) => done.has(page)).length;
     for (const { item, status, pages: own } of sessions) {
       const read = own.filter((page) => done.has(page)).length;
       const exercises = [...done].filter((name) => own.some((page) => name.startsWith(`${page}#`))).length;
       item.style.setProperty('--finished', `${(100 * read) / own.length}%`);
-      item.ariaCurrent = next && own.includes(next) ? 'step' : null;
+      item.ariaCurrent = next && partOf(next.name) === partOf(own[0]) ? 'step' : null;
       const words = `${counted(exercises, 'exercise')} done, ${read} of ${counted(own.length, 'page')} finished`;
       status.textContent = read + exercises > 0 ? words : '';
     }
@@ -59,11 +61,9 @@
       `${finished} of ${pages.length} pages finished, ${counted(count('exercise'), 'check')} passed, ` +
       `${counted(count('playground'), 'playground')} completed`;
     total.hidden = done.size + solved.length === 0;
-    const link = sessions.flatMap(({ links }) => links)[pages.indexOf(next ?? '')];
-    const onRoute = routes.followed()?.pages.find(({ name }) => !done.has(name));
-    if (!onRoute && (!link || (last < 0 && finished === 0))) return;
-    button.href = onRoute ? course.root + onRoute.name : link.href;
-    button.textContent = `Continue: ${onRoute?.title ?? link.textContent}`;
+    if (!next || !(place.isSaved() || routes.followed() || finished > 0)) return;
+    button.href = next.href;
+    button.textContent = `Continue: ${next.title}`;
   }
 
   function showSource() {

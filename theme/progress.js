@@ -1,10 +1,10 @@
 // What the reader has done. Each exercise ends with a box, which a passed check or a solved challenge ticks (they fire
 // "lab-solved"). So does each page with a section "Next", whose link ticks it. The sidebar and the course map show it.
 /// <reference path="settings.js" />
-// biome-ignore lint/correctness/noUnusedVariables: front.js, routes.js and work.js use it
+// biome-ignore lint/correctness/noUnusedVariables: the other scripts use it
 const progress = (() => {
   const { make } = course;
-  const KEYS = { done: 'course-done', solved: 'course-solved', last: 'course-last-page' };
+  const KEYS = { done: 'course-done', solved: 'course-solved' };
   // Exercises that readers may have ticked on another page.
   const MOVED = ['your-raft-step-5-persistence', 'a-node-catches-up'].map((id) => `consensus/raft-homework.html#${id}`);
   const opened = /** @type {HTMLAnchorElement | null} */ (document.querySelector('#mdbook-sidebar a.active'));
@@ -102,12 +102,11 @@ const progress = (() => {
   }
 
   const finish = () => record(KEYS.done, page, true);
+  const canFinish = () => marks.some(({ name }) => name === page);
 
   if (opened) {
     const part = partOf(opened.href);
     if (part) document.querySelector('main h1')?.before(make('p', { className: 'eyebrow' }, part));
-    const isOnMap = /^(Session|Your own|Final project)/.test(part) && !opened.closest('.section');
-    if (isOnMap) course.save(KEYS.last, page);
     for (const heading of document.querySelectorAll('main :is(h2, h3)[id^="exercise-"]')) addExerciseBox(heading);
     if (!document.querySelector('.hero')) {
       document.getElementById('next')?.before(boxFor(page, 'I have finished this page', []));
@@ -118,5 +117,5 @@ const progress = (() => {
   show();
   addEventListener('pageshow', show); // by now the sidebar has the headings of this page, too
   addEventListener('storage', show); // another tab of the book
-  return { KEYS, page, nameOf, listed, partOf, show, finish };
+  return { KEYS, page, nameOf, listed, partOf, show, finish, canFinish };
 })();

@@ -1,5 +1,5 @@
 // The page of routes shows the progress on each. Once the reader follows one, "Next" and the arrows stay on it.
-/// <reference path="progress.js" />
+/// <reference path="place.js" />
 // biome-ignore lint/correctness/noUnusedVariables: front.js uses it
 const routes = (() => {
   const { make } = course;
@@ -25,7 +25,7 @@ const routes = (() => {
     const title = heading?.textContent;
     const route = JSON.stringify({ title, pages });
     if (followed()?.title === title) course.save(KEY, route); // its pages may have changed since
-    const follow = make('a', { onclick: () => course.save(KEY, route) });
+    const follow = make('a', {});
     const leave = make('button', { className: 'route-leave' }, 'Stop following it');
     const count = make('span', {});
     box.prepend(make('div', { className: 'start' }, follow, count, leave));
@@ -33,12 +33,16 @@ const routes = (() => {
     function show() {
       const done = progress.listed(progress.KEYS.done);
       const left = pages.filter(({ name }) => !done.has(name));
-      const next = left[0] ?? pages[0];
       leave.hidden = course.load(KEY) !== route;
-      follow.href = course.root + next.name;
-      follow.textContent = leave.hidden || left.length === 0 ? 'Follow this route' : `Continue: ${next.title}`;
+      const next = leave.hidden || left.length === 0 ? undefined : place.next(pages);
+      follow.href = next?.href ?? course.root + (left[0] ?? pages[0]).name;
+      follow.textContent = next ? `Continue: ${next.title}` : 'Follow this route';
       count.textContent = `${pages.length - left.length} of ${pages.length} pages finished`;
     }
+    follow.onclick = () => {
+      if (leave.hidden) place.forget();
+      course.save(KEY, route);
+    };
     leave.onclick = () => {
       course.save(KEY, '');
       show();
@@ -68,6 +72,8 @@ const routes = (() => {
   for (const box of document.querySelectorAll('.route')) addProgress(box);
   const route = followed();
   if (route) lead(route);
+  // "Continue" could never move on from a page that cannot be finished.
+  if (progress.canFinish()) place.track(route?.pages);
   progress.show();
   return { followed };
 })();

@@ -1,6 +1,6 @@
 // A search result leads to a section, and mdBook marks the words. If that section has a word only inside a fold, this
 // opens the fold. Other folds stay closed, because they may hold a solution.
-/// <reference path="settings.js" />
+/// <reference path="place.js" />
 addEventListener('load', () => {
   const items = [...document.querySelectorAll('main :is(h1, h2, h3, mark[data-markjs]:not([hidden] *))')];
   const rest = items.slice(items.findIndex((item) => item.matches(':target')) + 1);
@@ -13,3 +13,23 @@ addEventListener('load', () => {
     mark.scrollIntoView({ block: 'center' });
   }
 });
+
+// mdBook scrolls to the top to open the search. Closing it returns to the text, unless the reader has scrolled on.
+(() => {
+  const search = document.getElementById('mdbook-search-wrapper');
+  if (!search) return;
+  let goBack = () => {};
+  function beforeInput() {
+    if (search?.checkVisibility()) {
+      if (search.getBoundingClientRect().bottom > 0) requestAnimationFrame(() => search.checkVisibility() || goBack());
+      return;
+    }
+    const heading = place.headingInView(); // diagrams above it may be drawn meanwhile
+    const top = heading?.getBoundingClientRect().top ?? 0;
+    goBack = () => {
+      scrollBy(0, (heading?.getBoundingClientRect().top ?? 0) - top);
+      document.dispatchEvent(new Event('scroll')); // for mdBook's menu bar, as in layout.js
+    };
+  }
+  for (const type of ['click', 'keydown']) addEventListener(type, beforeInput, true);
+})();

@@ -147,14 +147,51 @@ test('"Continue" leads from session 10 to the server, the design chapters and th
   const page = await front(context, { 'course-last-page': done[0], 'course-done': JSON.stringify(done) });
   const start = page.locator('.start a');
   assert.equal(await start.innerText(), 'Continue: From a core to a server');
-  for (const [visited, next] of [
-    [['design/02-your-own-store', 'design/sandbox', 'reference/glossary'], 'A store from an empty file'],
-    [['overload/02-defenses'], 'Surviving overload'],
-  ]) {
-    for (const name of visited) await page.goto(`${site.root}${name}.html`);
+  await page.goto(`${site.root}overload/02-defenses.html`);
+  await page.getByLabel('I have done this exercise').first().check();
+  await page.goto(site.root);
+  assert.equal(await start.innerText(), 'Continue: Surviving overload');
+});
+
+test('"Continue" returns to the work, also on a route, until its page is finished', TIMEOUT, async (context) => {
+  const page = await front(context);
+  await page.clock.install();
+  const continued = async () => {
     await page.goto(site.root);
-    assert.equal(await start.innerText(), `Continue: ${next}`);
-  }
+    return (await page.locator('.start a').evaluate(({ href }) => href)).replace(site.root, '');
+  };
+  const read = async (name, ms) => {
+    await page.goto(site.root + name);
+    await page.locator('#summary').evaluate((heading) => {
+      heading.scrollIntoView();
+      dispatchEvent(new Event('scroll'));
+    });
+    await page.clock.fastForward(ms);
+  };
+  await page.goto(`${site.root}data-store/store-homework.html`);
+  await page.getByLabel('I have done this exercise').first().check();
+  await read('consensus/02-raft-overview.html', 5000);
+  assert.match(await continued(), /store-homework.html#exercise-/);
+  await page.locator('.start a').click();
+  await page.getByLabel('I have finished this page').check();
+  assert.equal(await continued(), 'data-store/06-consistency-models.html');
+  await read('consensus/02-raft-overview.html', 120_000);
+  assert.match(await continued(), /02-raft-overview.html#/);
+
+  await page.goto(`${site.root}routes.html`);
+  await page.getByRole('link', { name: 'Follow this route' }).first().click();
+  const first = await continued();
+  await read(first, 5000);
+  assert.match(await continued(), new RegExp(`^${first}#.`));
+});
+
+test('closing the search returns to the same position', async (context) => {
+  const page = await front(context);
+  await page.goto(`${site.root}consensus/02-raft-overview.html#summary`);
+  await page.keyboard.press('s');
+  await page.waitForFunction(() => scrollY === 0);
+  await page.keyboard.press('Escape');
+  await page.waitForFunction(() => Math.abs(document.getElementById('summary').getBoundingClientRect().top) < 900);
 });
 
 test('an export opens in another browser, whose own progress and code are kept', async (context) => {

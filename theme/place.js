@@ -1,0 +1,76 @@
+// Where the reader last worked, and where "Continue" therefore leads. Using an editor, a playground or a checkbox moves
+// the place at once. Reading moves it after a while, so that looking something up does not.
+/// <reference path="progress.js" />
+// biome-ignore lint/correctness/noUnusedVariables: front.js, routes.js and search.js use it
+const place = (() => {
+  const KEY = 'course-last-page';
+  const READING_ON_MS = 1000;
+  const READING_ELSEWHERE_MS = 60_000;
+  const WORK = 'lab-exercise, lab-playground, .mark, #next ~ p a';
+  /** @typedef {{name: string, title: string}} Page */
+
+  const pages = [...document.querySelectorAll('a')]
+    .filter((link) => link.matches('.chapter-item > * > a'))
+    .map((link) => ({
+      name: progress.nameOf(link.href),
+      title: link.textContent.trim(),
+      isOnMap: /^(Session|Your own|Final project)/.test(progress.partOf(link.href)) && !link.closest('.section'),
+    }));
+  const headings = () =>
+    [...document.querySelectorAll('main :is(h1, h2, h3)[id]')].filter((one) => one.checkVisibility());
+  // A diagram that is drawn late can push a link's target down the window.
+  const headingInView = () =>
+    headings().findLast((one) => one.getBoundingClientRect().top < innerHeight * (one.matches(':target') ? 1 : 0.5));
+  const isSaved = () => Boolean(course.load(KEY));
+  const forget = () => course.save(KEY, '');
+
+  /**
+   * The saved place or, if its page is finished, the next unfinished page of the route or the course.
+   * @param {Page[]} [route]
+   * @returns {Page & {href: string} | undefined}
+   */
+  function next(route = []) {
+    const done = progress.listed(progress.KEYS.done);
+    const [saved, heading] = (course.load(KEY) ?? '').split('#');
+    /** @type {<T extends Page>(list: T[]) => T[]} */
+    const unfinished = (list) => {
+      const index = list.findIndex(({ name }) => name === saved);
+      return [...list.slice(Math.max(index, 0)), ...list].filter(({ name }) => !done.has(name));
+    };
+    const [first] = unfinished(pages);
+    if (heading && first?.name === saved) return { ...first, href: `${course.root}${saved}#${heading}` };
+    const page = unfinished(route)[0] ?? unfinished(pages).find(({ isOnMap }) => isOnMap);
+    return page && { ...page, href: course.root + page.name };
+  }
+
+  /** @param {Element | undefined} heading */
+  function save(heading) {
+    const isFinished = progress.listed(progress.KEYS.done).has(progress.page);
+    if (heading && !isFinished) course.save(KEY, `${progress.page}#${heading.id}`);
+  }
+
+  /** @param {Page[]} [route] */
+  function track(route) {
+    let delay = !isSaved() || next(route)?.name === progress.page ? READING_ON_MS : READING_ELSEWHERE_MS;
+    let timer = 0;
+    let section = headingInView();
+    addEventListener('scroll', () => {
+      if (section === headingInView()) return;
+      section = headingInView();
+      clearTimeout(timer);
+      // The search jumps to the top of the page.
+      if (!section?.matches('h1')) timer = window.setTimeout(() => document.hidden || save(section), delay);
+    });
+    /** @param {Event} event */
+    function onWork({ target }) {
+      const widget = target instanceof Element && target.closest(WORK);
+      if (!widget) return;
+      clearTimeout(timer);
+      delay = READING_ELSEWHERE_MS;
+      save(headings().findLast((one) => one.compareDocumentPosition(widget) & Node.DOCUMENT_POSITION_FOLLOWING));
+    }
+    for (const type of ['click', 'keydown', 'input']) addEventListener(type, onWork, true);
+  }
+
+  return { next, track, isSaved, forget, headingInView };
+})();

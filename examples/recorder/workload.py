@@ -16,7 +16,7 @@ from recorder import Recorder
 CLIENTS = 4
 OPERATIONS_PER_KEY = 40
 
-Read = Callable[[int, str], str | None]  # client, key; None if the key doesn't exist
+Read = Callable[[int, str], "str | None"]  # client, key; None if the key doesn't exist
 Write = Callable[[int, str, str], None]  # client, key, value
 
 

@@ -4,6 +4,7 @@ only exists inside the container that ./lab uses there."""
 import re
 import shlex
 import subprocess
+import tomllib
 import unittest
 from pathlib import Path
 
@@ -23,11 +24,9 @@ COMMON_FLAGS = {
 }
 BEFORE_A_COMMAND = re.compile(r"do|then|else|if|while|until|time|sudo|env|exec|[{!]|\w+=.*")
 # zsh, the shell of macOS, stops at a pattern that matches no file.
-UNQUOTED_PATTERN = re.compile(r"https?://\S*[?\[]|=\S*\[")
+UNQUOTED_PATTERN = re.compile(r"(?:https?://|127\.0\.0\.1|localhost)\S*[?\[]|=\S*\[")
 # The beginning of a command that needs the course's toolchain or its builds.
 NEEDS_LAB = r"(?:\./)?(?:build/|\.lab/|examples/|tools/)[^\s`]+ |(?:python3|node) (?:examples|tools)/|cmake |ctest "
-# The small host and its clients run on the reader's own interpreter, on a page that says which version they need.
-RUNS_ALONE = re.compile(r"(python3|node) examples/0[124]-\S+/(queue|store|node|producer|worker)\.(py|ts)\b")
 # An exported project is built outside the course, in build/ itself. The course's own builds are in build/PRESET.
 IN_EXPORTED_PROJECT = re.compile(r"(cmake (-B|--build) build|build/node)( |$)")
 
@@ -63,10 +62,17 @@ def typed_in(transcript: str) -> list[str]:
 
 def scripts_in(page: str) -> list[str]:
     """Shell blocks, the commands of console blocks, and inline code that begins with a standard program."""
-    scripts = re.findall(rf"`((?:{'|'.join(COMMON_FLAGS)}) [^`\n]+)`", page)
-    for language, text in re.findall(r"(?ms)^ *```(sh|bash|shell|console)\n(.*?)^ *```", page):
+    scripts = re.findall(rf"`((?:curl|{'|'.join(COMMON_FLAGS)}) [^`\n]+)`", page)
+    for language, text in re.findall(r"(?ms)^ *```(sh|bash|shell|console|text(?=\n\./lab ))\n(.*?)^ *```", page):
         scripts += typed_in(text) if language == "console" else [text]
     return scripts
+
+
+def suggested_by(declaration: Path) -> list[str]:
+    """The commands that ./lab up prints. Two spaces separate each from its description."""
+    system = tomllib.loads(declaration.read_text())
+    tables = (system, *system.get("engine", {}).values())
+    return [line.split("  ")[0] for table in tables for line in table.get("try", [])]
 
 
 def published_by(command: list[str]) -> set[str]:
@@ -81,8 +87,8 @@ def only_inside(text: str, open_ports: set[str]) -> list[str]:
     for words in [words for script in {*scripts_in(text), *typed_in(text), *spans} for words in commands_in(script)]:
         if words[:2] in (["./lab", "run"], ["../../lab", "run"]):
             open_ports = open_ports | published_by(words[1:])
-        elif RUNS_ALONE.match(" ".join(words)) and "Python 3.11 or Node 22.18" in text:
-            continue
+            if "--peers" in words and not published_by(words[1:]):
+                found.append(f"needs --port: {' '.join(words)}")
         elif IN_EXPORTED_PROJECT.match(" ".join(words)):
             continue
         elif words[0] != "./lab" and re.search(rf"^(?:{NEEDS_LAB})|[ @](?:build|\.lab)/", " ".join(words) + " "):
@@ -95,10 +101,16 @@ class Portable(unittest.TestCase):
     def test_every_printed_command(self):
         scripts = {page: scripts_in(page.read_text()) for page in documents()}
         scripts |= {file: typed_in(file.read_text()) for file in ROOT.glob("src/generated/*.txt")}
+        scripts |= {file: suggested_by(file) for file in ROOT.glob("examples/*/system*.toml")}
         self.assertGreater(sum(map(len, scripts.values())), 300)
         for file, own in scripts.items():
             with self.subTest(str(file.relative_to(ROOT))):
                 self.assertEqual([problem for script in own for problem in problems_in(script)], [])
+
+    def test_no_command_of_the_book_has_a_comment(self):
+        """An interactive zsh passes # and the words after it to the command."""
+        scripts = [script for page in ROOT.glob("src/**/*.md") for script in scripts_in(page.read_text())]
+        self.assertEqual([script for script in scripts if re.search(r"(^|\s)# ", script)], [])
 
     def test_what_a_mac_lacks_is_found(self):
         for page, expected in {
@@ -125,6 +137,7 @@ class Portable(unittest.TestCase):
             "$ cmake --build build/debug": ["needs ./lab run: cmake --build build/debug"],
             "$ ./lab linearize .lab/a; cat .lab/a": ["needs ./lab run: cat .lab/a"],
             "$ node examples/02-store/node.ts": ["needs ./lab run: node examples/02-store/node.ts"],
+            "$ ./lab run a --peers b": ["needs --port: ./lab run a --peers b"],
             "Run `node examples/a.ts`, in `build/debug`.": ["needs ./lab run: node examples/a.ts"],
             "`./lab run a --port 4209`: http://127.0.0.1:4209 http://localhost:4210": ["closed port: 4210"],
         }.items():

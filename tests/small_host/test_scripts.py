@@ -117,7 +117,7 @@ class ScriptTests(RaftHostTests, HomeworkTests):
 
     def test_the_commands_that_the_sessions_print_start_their_programs(self):
         text = "".join(page.read_text() for page in sorted(ROOT.glob("src/*/*.md"))).replace("\\\n", "")
-        commands = re.findall(rf"(?m)^\$ (\w+) (examples/0[124]-\S+\{self.suffix})(.*)", text)
+        commands = re.findall(rf"(?m)^\$ \./lab run (\w+) (examples/0[124]-\S+\{self.suffix})(.*)", text)
         self.assertGreaterEqual(len(commands), 6)
         for interpreter, file, flags in commands:
             if not flags:  # a client of the queue

@@ -1,4 +1,5 @@
-// Every starter fails with a picture that opens at its mark on a laptop. FAILURE_SHOTS names a folder for them.
+// A starter fails with a picture that opens at its mark on a laptop. One starter stands for each kind of picture,
+// unless FAILURE_SHOTS names a folder for the pictures of all starters.
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 
@@ -43,9 +44,12 @@ function look(editor) {
   };
 }
 
-for (const { name, languages } of EXERCISES.filter((one) => !one.name.startsWith('sandbox-'))) {
-  const steps = name === 'raft' ? languages.python.steps.keys() : [0]; // Raft's steps are two whole sessions
-  for (const index of steps) {
+const ALL = EXERCISES.filter((one) => !one.name.startsWith('sandbox-'));
+const kindOf = (one) => (one.is_investigation ? 'incident' : one.system + one.binding);
+const ONE_OF_EACH = new Map(ALL.map((one) => [kindOf(one), one]).reverse()).values();
+
+for (const { name, languages } of process.env.FAILURE_SHOTS ? ALL : ONE_OF_EACH) {
+  for (const index of process.env.FAILURE_SHOTS ? languages.python.steps.keys() : [0]) {
     const title = index > 0 ? `${name}-${index + 1}` : name;
     test(`${title}: the verdict, the code and the marked moment are in view`, { timeout: 900_000 }, async () => {
       const { host, verdict } = await openEditor(site, tabOf(page), name, 'python', index);
@@ -64,6 +68,13 @@ for (const { name, languages } of EXERCISES.filter((one) => !one.name.startsWith
     });
   }
 }
+
+test('a run of few requests shows those about other tags too', { timeout: 900_000 }, async () => {
+  const { host, check, solution } = await openEditor(site, tabOf(page), 'untag', 'typescript', 0);
+  await check({ 'node.ts': solution['node.ts'].replace(/\$\{this.id\}:/, '') }); // two nodes now choose the same ID
+  const { picture } = await page.locator(host).evaluate(look);
+  assert.equal(new Set(picture.match(/add: tag="\w+"/g)).size, 2, picture);
+});
 
 test('the names of eleven lanes stay apart', { timeout: 900_000 }, async () => {
   const { host, check, solution } = await openEditor(site, tabOf(page), 'spread-tags', 'typescript', 0);

@@ -21,6 +21,8 @@ from stages import CPP, LANGUAGES, ROOT, Broken, Stage
 
 FOLDER = ROOT / ".lab" / "exercise"
 PROCESS_SEEDS = 20
+UNSWEPT_SEEDS = 10
+SWEPT_SHARE = 0.15
 SCREEN_LINES = 40
 SLICES = {"1/1": LANGUAGES} | {f"{n}/{len(LANGUAGES)}": (language,) for n, language in enumerate(LANGUAGES, start=1)}
 
@@ -102,6 +104,8 @@ def problems_of(claims: Iterator[Claim]) -> Iterator[str]:
 
 
 def claims_of(seeds: int, names: Sequence[str] = (), languages: Sequence[str] = LANGUAGES) -> Iterator[Claim]:
+    """Without `names`, this leaves out the sweeps and explanations that mostly repeat other claims."""
+    commit = current_commit()
     for language in languages:
         suffix, most = ("", seeds) if language == CPP else (f"_{language}", min(seeds, PROCESS_SEEDS))
         seen: list[Stage] = []
@@ -112,9 +116,17 @@ def claims_of(seeds: int, names: Sequence[str] = (), languages: Sequence[str] = 
             for stage in stages_of(exercise, with_unused=not names):
                 if stage not in seen:
                     seen.append(stage)
-                    claims.append(claim_of_stage(exercise, stage, max(1, most // 2) if exercise.step else most))
-            for claim in (*claims, *claims_of_answers(exercise, most)):
+                    is_drawn = random.Random(f"{commit} {exercise.name} {stage.name} {language}").random() < SWEPT_SHARE
+                    claims.append(claim_of_stage(exercise, stage, stage_seeds(exercise, most, bool(names) or is_drawn)))
+            for claim in (*claims, *claims_of_answers(exercise, most, explains_all=bool(names))):
                 yield replace(claim, name=f"{exercise.name}_{claim.name}{suffix}")
+
+
+def stage_seeds(exercise: Exercise, most: int, sweeps_scripts: bool) -> int:
+    """The count also decides whether the stage gets the sweep: see shortened_runs()."""
+    if exercise.is_workload and exercise.language != CPP:
+        return most if sweeps_scripts else min(most, UNSWEPT_SEEDS)
+    return max(1, most // 2) if exercise.step else most
 
 
 def short_claims_of(seeds: int, names: Sequence[str], languages: Sequence[str]) -> Iterator[Claim]:
@@ -139,22 +151,24 @@ def claim_of_stage(exercise: Exercise, stage: Stage, seeds: int) -> Claim:
     return Claim(f"stage-{stage.name}", ending_there, ending_there.solved, partial(stage_problems, seeds))
 
 
-def claims_of_steps(exercise: Exercise, solution_problems: Callable[[Answer], Iterator[str]]) -> Iterator[Claim]:
+def claims_of_steps(exercise: Exercise, solution_problems: Callable[[Answer], Iterator[str]],
+                    explains: bool = True) -> Iterator[Claim]:
     for step in exercise.all_steps():
         number = f"-{step.step}" if step.step else ""
         starter = Variant("starter", "", step.breaks, passes_unit_tests=False, seed=step.seed)
-        yield Claim(f"starter{number}", step, step.starter, partial(wrong_problems, starter))
+        yield Claim(f"starter{number}", step, step.starter, partial(wrong_problems, starter, explains=explains))
         yield Claim(f"solution{number}", step, step.solved, solution_problems)
 
 
-def claims_of_answers(exercise: Exercise, seeds: int) -> Iterator[Claim]:
+def claims_of_answers(exercise: Exercise, seeds: int, explains_all: bool) -> Iterator[Claim]:
     steps = exercise.all_steps()
-    yield from claims_of_steps(exercise, known_problems)
+    yield from claims_of_steps(exercise, known_problems, explains_all or exercise.language == CPP)
     for variant in exercise.wrong + exercise.correct:
         if variant.language == exercise.language:
             step = exercise.at_step(variant.step) if variant.step else steps[-1]
-            is_wrong = variant in exercise.wrong
-            problems = partial(wrong_problems, variant) if is_wrong else partial(correct_problems, seeds)
+            explains = explains_all or bool(variant.marks)
+            fails = partial(wrong_problems, variant, explains=explains)
+            problems = fails if variant in exercise.wrong else partial(correct_problems, seeds)
             yield Claim(variant.name, step, partial(step.files_of, variant), problems)
 
 
@@ -230,7 +244,7 @@ def correct_problems(seeds: int, answer: Answer) -> Iterator[str]:
     yield from promise_problems(shortened_runs(answer.exercise, seeds), answer)
 
 
-def wrong_problems(wrong: Variant, answer: Answer) -> Iterator[str]:
+def wrong_problems(wrong: Variant, answer: Answer, explains: bool = True) -> Iterator[str]:
     """Searches the seeds that a check runs, and stops at the first that breaks the declared promise."""
     yield from test_problems(wrong.passes_unit_tests, answer)
     if wrong.marks and not wrong.breaks:
@@ -247,6 +261,8 @@ def wrong_problems(wrong: Variant, answer: Answer) -> Iterator[str]:
     others: set[str] = set()
     for verdict in runs.verdicts_of(answer, batches, is_advisory):
         if wrong.breaks in verdict.broken():
+            if not explains:
+                return
             explanation = build.explain(build.replay_command(simulator, promises, check.first_run(verdict)["seed"]))
             yield from length_problems(explanation)
             yield from mark_problems(wrong.marks, explanation, answer)

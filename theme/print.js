@@ -5,7 +5,7 @@
 /// <reference path="diagrams.js" />
 (() => {
   const { make } = course;
-  const NO_PICTURE = 'This playground had not loaded yet. Print with Ctrl+P, which waits for its picture.';
+  const NO_PICTURE = 'This playground had not loaded yet. Print with Ctrl+P or Cmd+P, which waits for its picture.';
   const LAYOUT_MS = 100;
   const playgrounds = [...document.querySelectorAll('lab-playground')];
   /** @type {Record<string, {title: string, task: string} | undefined>} */

@@ -92,16 +92,19 @@
     return `Imported your progress and ${files} ${files === 1 ? 'file' : 'files'} of code.${replaced}`;
   }
 
-  /** @param {() => string | Promise<string>} action */
-  async function report(action) {
+  /** @type {(action: () => string | Promise<string>, output?: Element) => Promise<void>} */
+  async function report(action, output = status) {
     try {
-      status.textContent = await action();
+      output.textContent = await action();
     } catch (error) {
       const { name, message } = /** @type {Error} */ (error);
       const cause = name === 'SecurityError' ? 'This browser blocks storage for this site.' : message;
-      status.textContent = `${cause} Nothing was changed.`;
+      output.textContent = `${cause} Nothing was changed.`;
     }
   }
+
+  // An editor fires this event at the element that is to show the result.
+  addEventListener('lab-export', ({ target }) => report(exportWork, /** @type {Element} */ (target)));
 
   const picker = make('input', { type: 'file', accept: '.json', hidden: true });
   picker.onchange = async () => {

@@ -87,6 +87,15 @@ test('only Safari is warned that its storage expires, and is asked to keep it', 
   }
 });
 
+test('a Mac is told the key that starts a check there', TIMEOUT, async (context) => {
+  const page = await inChromium(context);
+  await page.addInitScript(() => Object.defineProperty(navigator, 'platform', { value: 'MacIntel' }));
+  const { host, verdict } = await openEditor(site, tabOf(page), 'two-clocks', 'typescript');
+  assert.match(await page.locator(`${host} .ex-note`).textContent(), /Cmd\+Enter checks/);
+  await page.locator(host).getByRole('textbox').press('Meta+Enter');
+  assert.match(await verdict(), /tests failed/);
+});
+
 test('a C++ compile error or endless loop names its line, and a crash its function', TIMEOUT, async (context) => {
   const { check, solution } = await openEditor(site, tabOf(await inChromium(context)), 'raft', 'c++');
   const inElection = (code) => check(edited(solution, 'start_election() {', `$& ${code}`));

@@ -63,7 +63,7 @@ export async function coreOf(
   if (last?.key !== key) {
     report("Downloading the compiler…");
     await compiler.call({ build: exercise.cpp }, { signal });
-    report("Compiling…");
+    report(last ? "Compiling…" : "Compiling… The first time can take a few minutes.");
     const compilation = { build: exercise.cpp, files: withGiven(task, files) };
     last = { key, ...(await compiler.call(compilation, { signal, timeoutSeconds: 600 })) };
   }

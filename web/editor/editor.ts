@@ -13,17 +13,19 @@ import { Report } from "./report.ts";
 import { MAY_EXPIRE } from "./storage.ts";
 import { Workspace } from "./workspace.ts";
 
-const KEYS = "Ctrl+Enter checks, and Ctrl+Space completes. Esc, then Tab, leaves the editor.";
+const IS_APPLE = /Mac|iPhone|iPad/.test(navigator.platform);
+const MODIFIER = IS_APPLE ? "Cmd" : "Ctrl";
+const KEYS = `${MODIFIER}+Enter checks, and Ctrl+Space completes. Esc, then Tab, leaves the editor.`;
 const ABOUT: Record<Language, string> = {
   typescript: "Type errors are underlined, but only the tests decide.",
   python: "Your first edit or check downloads Python (14 MB).",
   "c++": "C++ needs clang: a 32 MB download and about 1 GB of memory.",
 };
 const UNSAVED = "This browser cannot save your work. Download it before you leave the page.";
-const EXPIRY =
-  'This browser may delete your work after seven days away. Before a break, use "Export my work" on the front page.';
+const EXPIRY = "This browser may delete your work after seven days away. Before a break, save a copy: ";
 const NOT_CHECKED = "Your code was not checked, and it is unchanged.";
 const PLUMBING = /^(driver|calls)\./; // support files that a reader has no use for
+const DOWNLOAD_GAP_MS = 500; // WebKit drops a download that starts together with another
 const WORKERS = Math.min(navigator.hardwareConcurrency, 4); // each has its own interpreter
 
 /** The book's choices: see theme/settings.js. */
@@ -42,6 +44,14 @@ function noteOnSanitizers({ language }: Task): string {
   if (language !== "c++" || hasMentionedSanitizers) return "";
   hasMentionedSanitizers = true;
   return "The check in a terminal finds more undefined behavior than this page can, and names its line.";
+}
+
+/** theme/work.js does the export. */
+function expiryWarning(): HTMLElement {
+  const result = element("span", { ariaLive: "polite" });
+  const exportWork = () => result.dispatchEvent(new Event("lab-export", { bubbles: true }));
+  const offer = button("Export my work", exportWork, "ex-link");
+  return element("p", { className: "ex-note ex-urgent" }, EXPIRY, offer, " ", result);
 }
 
 export class Editor {
@@ -116,7 +126,7 @@ export class Editor {
     );
     this.#results.append(this.#report.element);
     frame.append(header, this.#code, tools, this.#versions, this.#note, this.#hints, this.#results);
-    if (MAY_EXPIRE) this.#note.before(element("p", { className: "ex-note ex-urgent" }, EXPIRY));
+    if (MAY_EXPIRE) this.#note.before(expiryWarning());
     parent.replaceChildren(frame);
     this.#showTask();
   }
@@ -203,7 +213,7 @@ export class Editor {
     this.#workspace.replace(step.starter);
     this.#showTask();
     this.#workspace.focus();
-    this.#showNote(`This is ${starter}. To get your code back, press Ctrl+Z or open Versions.`);
+    this.#showNote(`This is ${starter}. To get your code back, press ${MODIFIER}+Z or open Versions.`);
   }
 
   #toggleVersions(): void {
@@ -228,11 +238,9 @@ export class Editor {
   #download(): void {
     const { exercise, language } = this.#task;
     const files = this.#workspace.files;
-    for (const [name, text] of Object.entries(files)) {
-      element("a", {
-        download: name,
-        href: `data:application/octet-stream,${encodeURIComponent(text.toWellFormed())}`,
-      }).click();
+    for (const [index, [name, text]] of Object.entries(files).entries()) {
+      const href = `data:application/octet-stream,${encodeURIComponent(text.toWellFormed())}`;
+      setTimeout(() => element("a", { download: name, href }).click(), index * DOWNLOAD_GAP_MS);
     }
     const start = exercise.name.startsWith(SANDBOX)
       ? `new ${exercise.name} --workload ${exercise.system}`

@@ -22,6 +22,23 @@ export function withLoopGuards(tree: Tree, source: string, onTurn: string, onEnt
       insertions.push([body.from, `{${onTurn}`], [body.to, "}"]);
     },
   });
+  return withInsertions(source, insertions);
+}
+
+/** WebKit drops a function from the stack at `return f()`, and thereby the reader's line, except in a `try` block. */
+export function withoutTailCalls(tree: Tree, source: string): string {
+  const insertions: [number, string][] = [];
+  tree.iterate({
+    enter({ name, node }) {
+      const parts = name === "ReturnStatement" ? node.toTree().toString() : "";
+      if (!parts.includes("CallExpression") || node.parent?.toTree().toString().includes("⚠")) return;
+      insertions.push([node.from, "try{"], [node.to, "}finally{}"]);
+    },
+  });
+  return withInsertions(source, insertions);
+}
+
+function withInsertions(source: string, insertions: [number, string][]): string {
   insertions.sort(([a], [b]) => a - b);
   const pieces = insertions.map(([at, text], index) => source.slice(insertions[index - 1]?.[0] ?? 0, at) + text);
   return pieces.join("") + source.slice(insertions.at(-1)?.[0] ?? 0);

@@ -5,7 +5,7 @@ import { Buffer } from "buffer/index.js";
 import isDeepStrictEqual from "fast-deep-equal/es6/index.js";
 import { transform } from "sucrase";
 import type { Files, Script } from "./command.ts";
-import { typographyIn, withLoopGuards } from "./syntax.ts";
+import { typographyIn, withLoopGuards, withoutTailCalls } from "./syntax.ts";
 import type { Spawn } from "./wasi.ts";
 import { ENDLESS, Watchdog } from "./watchdog.ts";
 
@@ -17,24 +17,34 @@ const SUPPORT = /(_support|^calls|^lab)\.ts$/;
 const SCOPE = "exports, require, process, console, Buffer, importMeta, labTurn";
 const syntax = parser.configure({ dialect: "ts" });
 
+/**
+ * In WebKit, code from eval() has no line numbers, and a stack frame shows a module's whole URL in place of its
+ * sourceURL. So the URL ends with the file's name, and every other name in it is escaped.
+ */
+async function evaluate(name: string, expression: string): Promise<Module> {
+  const source = `export default ${expression.toWellFormed()}\n//# sourceURL=`;
+  const text = encodeURIComponent(source).replaceAll(".ts", "%2Ets");
+  return (await import(`data:text/javascript;charset=utf-8,${text}answer/${name}`)).default;
+}
+
 /** The wrapper stays on the first line, so stack traces have the reader's line numbers. */
-function compile(name: string, source: string): Module {
+async function compile(name: string, source: string): Promise<Module> {
   const tree = syntax.parse(source);
   const guarded = withLoopGuards(tree, source, "labTurn();");
+  const traceable = withoutTailCalls(syntax.parse(guarded), guarded);
   try {
-    const { code } = transform(guarded.replace(/^#!.*/, "").replaceAll("import.meta", "importMeta"), {
+    const { code } = transform(traceable.replace(/^#!.*/, "").replaceAll("import.meta", "importMeta"), {
       transforms: ["typescript", "imports"],
       disableESTransforms: true,
     });
     const body = `try { ${code}\n} catch (error) { fail(error); }`;
-    // biome-ignore lint/security/noGlobalEval: running the reader's own code is the purpose
-    return globalThis.eval(`"use strict"; (async ({ ${SCOPE} }, fail) => { ${body} })\n//# sourceURL=answer/${name}`);
+    return await evaluate(name, `async ({ ${SCOPE} }, fail) => { ${body} }`);
   } catch (error) {
     const { message, loc } = error as Error & { loc?: { line: number } };
     const [stray] = typographyIn(tree, source);
     const line = stray ? source.slice(0, stray.from).split("\n").length : loc?.line;
     const described = new SyntaxError(stray?.message ?? message.replace(/ \(\d+:\d+\)$/, ""));
-    throw Object.assign(described, { stack: line ? `answer/${name}:${line}` : "" });
+    return (_, fail) => fail(Object.assign(described, { stack: line ? `answer/${name}:${line}` : "" }));
   }
 }
 
@@ -88,8 +98,9 @@ function nodeGlobals(main: string, source: string, { listen, print, log, onIgnor
   };
 }
 
-export function typescript({ main, files }: Script): Spawn {
+export async function typescript({ main, files }: Script): Promise<Spawn> {
   const compiled = new Map<string, Module>();
+  for (const [name, source] of Object.entries(files)) compiled.set(name, await compile(name, source));
   const watchdog = new Watchdog();
   const labTurn = () => {
     if (watchdog.isOverdue()) throw new Error(ENDLESS);
@@ -123,7 +134,6 @@ export function typescript({ main, files }: Script): Spawn {
       const exports = loaded.get(name) ?? {};
       if (loaded.has(name)) return exports;
       loaded.set(name, exports);
-      if (!compiled.has(name)) compiled.set(name, compile(name, files[name]));
       const errors: unknown[] = [];
       const scope = { ...globalsOf(name), exports, require, labTurn, importMeta: { main: name === main } };
       compiled.get(name)?.(scope, (error) => errors.push(error));

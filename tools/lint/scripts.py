@@ -16,16 +16,6 @@ ROOT = Path(__file__).resolve().parents[2]
 PYTHON_TOOLS = ROOT / ".lab/tests/bin"
 BIOME = ROOT / "tools/lint/node_modules/.bin/biome"
 TSC = ROOT / "node_modules/.bin/tsc"
-# What the Python in a directory imports from others.
-IMPORTED = {
-    "tools/lint": ("tools/test/*.py", "tools/tidy/older_files.py"),
-    "tools/book/book_check": ("tools/test/topics.py",),
-    "tools/exercise/debugger_scripts": ("tools/exercise/preload/fresh_globals.py",),
-    "tools/prometheus": ("tools/postgres/server.py",),
-    "tools/traffic": ("tools/postgres/server.py", "tools/prometheus/lab_servers.py"),
-    "tools/recipe": ("tools/postgres/server.py",),
-    "bench/recipes": ("tools/postgres/server.py", "tools/recipe/*.py"),
-}
 # The environment in .lab that has the libraries of a directory.
 LIBRARIES = {"engines": "engines", "recipes": "recipes", "recipes/obvious": "recipes", "tools/recipe": "recipes",
              "bench/recipes": "recipes"}
@@ -67,8 +57,6 @@ def mypy(paths: set[Path]) -> Iterator[str]:
         group = [path for path in chosen if path.parent == directory]
         environment = LIBRARIES.get(str(directory))
         libraries = [f"--python-executable={ROOT}/.lab/{environment}/bin/python"] if environment else []
-        group += [ROOT / "lib/node/node_support.py"] if "workloads" in directory.parts else []
-        group += [file for pattern in IMPORTED.get(str(directory), ()) for file in sorted(ROOT.glob(pattern))]
         yield findings_of(PYTHON_TOOLS / "mypy", "--config-file", ROOT / "mypy.ini", *libraries, *group)
 
 

@@ -34,6 +34,8 @@ class Part:
     sample_of: str = ""
     slices: int = 1
     listed_minutes: float = UNLISTED_MINUTES
+    warm_minutes: float = 0
+    near: list[str] = field(default_factory=list)
     commands: list[Command] = field(default_factory=list)
     inputs: list[list[str]] = field(default_factory=list)  # the patterns of each line
     ignores: list[str] = field(default_factory=list)
@@ -119,7 +121,7 @@ def add_line(part: Part, kind: str, words: list[str], groups: dict[str, Part], f
             for name in words:
                 part.inputs += groups[name].inputs
                 part.targets += groups[name].targets
-        case "targets" | "needs" | "programs" | "ignores" | "release":
+        case "targets" | "needs" | "programs" | "ignores" | "release" | "near":
             getattr(part, kind).extend(words)
         case "required" | "waits":
             setattr(part, kind, True)
@@ -129,6 +131,8 @@ def add_line(part: Part, kind: str, words: list[str], groups: dict[str, Part], f
             part.slices = int(words[0])
         case "minutes":
             part.listed_minutes = float(words[0])
+        case "warm":
+            part.warm_minutes = float(words[0])
         case _:
             raise KeyError(kind)
 

@@ -5,6 +5,7 @@ import os
 import resource
 import signal
 import subprocess
+import sys
 import threading
 import time
 from dataclasses import dataclass, field
@@ -16,6 +17,7 @@ from progress import Progress, last_lines
 
 SKIPPED_STATUS = 77
 JOBS = str(os.cpu_count() or 1)
+REAPER = Path(__file__).resolve().with_name("reaper.py")
 POLL_S = 0.05
 CLEANUP_S = 30  # for a stopped command to remove its containers, mounts and servers
 interrupted = threading.Event()  # Ctrl-C reaches only the main thread, which tells the others through this
@@ -78,17 +80,13 @@ def run_command(command: list[str], outcome: Outcome, progress: Progress, deadli
     environment = os.environ | {"LAB_SKIPS": str(skips_of(part))}
     with log_of(part).open("ab", buffering=0) as log:
         log.write(f"$ {' '.join(words)}\n".encode())
-        try:
-            process = subprocess.Popen(words, stdin=subprocess.DEVNULL, stdout=log, stderr=log, env=environment,
-                                       start_new_session=True)
-        except OSError as error:
-            log.write(f"cannot run {words[0]}: {error.strerror}\n".encode())
-            return 127
+        process = subprocess.Popen([sys.executable, "-I", REAPER, *words], stdin=subprocess.DEVNULL, stdout=log,
+                                   stderr=log, env=environment, start_new_session=True)
     try:
         while time.monotonic() < deadline:
             if usage := wait_a_second(process):
                 outcome.processor_seconds += usage.ru_utime + usage.ru_stime
-                return process.returncode if process.returncode >= 0 else 128 - process.returncode
+                return process.returncode
             if interrupted.is_set():
                 raise KeyboardInterrupt
             progress.show(as_typed(command))

@@ -1,5 +1,7 @@
 """Which parts to run, and in which order."""
 
+from dataclasses import replace
+
 from inputs import Inputs, git, matches
 from parts import Part
 from results import Results
@@ -11,13 +13,29 @@ def commit_number() -> int:
 
 
 def affected(parts: list[Part], inputs: Inputs, changed: set[str]) -> list[Part]:
-    """Each with only the topics that are affected. Cheapest first."""
+    """Each with only the topics that are affected."""
     found = []
     for part in parts:
         units = [unit for unit in part.units() if inputs.is_affected(unit, changed)]
         if units:
             found.append(part.only([name for unit in units for name in unit.chosen]))
-    return sorted(found, key=lambda part: part.minutes)
+    return found
+
+
+def nearest_within(parts: list[Part], changed: set[str], minutes: float) -> list[Part]:
+    """Those that fit once the programs are built: first the changed files' own tests, then what CI always runs."""
+    near = [part for part in parts if any(matches(path, [f"tests/{part.name}/", *part.near]) for path in changed)]
+    general = [part for part in parts if (part.quick or part.required) and part not in near]
+    others = [part for part in without_samples(parts) if part not in near + general]
+    if sum(part.warm_minutes or part.minutes for part in near + general + others) > minutes:
+        others = []  # a few of them would tell little, and each needs its own packages and builds
+    chosen: list[Part] = []
+    for part in near + general + others:
+        warm = replace(part, listed_minutes=part.warm_minutes or part.listed_minutes)
+        if warm.minutes <= minutes and all(one.name != part.sample_of for one in chosen):
+            chosen.append(warm)
+            minutes -= warm.minutes
+    return chosen
 
 
 def is_left_for_release(part: Part, changed: set[str]) -> bool:

@@ -31,7 +31,7 @@ def system_in(folder: Path) -> Topic:
 
 
 def topics_named(word: str, root: Path) -> list[Topic]:
-    """All of a kind, or `pages`, which owns every chapter. Any other word is a topic that owns no file."""
+    """All of a kind, or `pages`, which owns every chapter. Any other word is NAME, or NAME=OWNED_FOLDER."""
     match word:
         case "system":
             return [system_in(file.parent) for file in sorted(root.glob("examples/*/system.toml"))]
@@ -44,4 +44,5 @@ def topics_named(word: str, root: Path) -> list[Topic]:
         case "pages":
             return [Topic(word, tuple(chapter.prefixes[0] for chapter in topics_named("chapter", root)))]
         case _:
-            return [Topic(word)]
+            name, *prefixes = word.split("=")
+            return [Topic(name, tuple(prefixes))]

@@ -238,6 +238,13 @@ class TimeLimit(Checkout):
         self.assertIn("run ./lab test scripts:2/2", shown)
         self.assertEqual(self.states(), {"everything": "never run", "pages": "passed", "scripts": "never run"})
 
+    def test_the_nearest_part_runs_first_and_what_is_left_to_ci_is_named(self):
+        self.commit({"tools/test/parts.txt": PARTS + "near scripts/\nwarm 0.5\n"})
+        self.write({"scripts/new": "", "book/page.md": "good too"})
+        self.assertEqual(self.started("--changed", "--within", "9"), ["scripts", "everything", "pages"])
+        self.assertRegex(self.run_parts("--changed", "--within", "1")[1],
+                         "about 1 minute .*: scripts\nLeft to CI, about 4 minutes: pages everything\n")
+
     def test_a_part_that_overruns_is_stopped_and_has_not_passed(self):
         self.commit({"tools/test/parts.txt": "part pages hangs\nminutes 0.01\nrun sleep 600\n"})
         status, shown = self.run_parts("--within", "0.02")
@@ -286,9 +293,10 @@ class OurParts(unittest.TestCase):
         sys.path.insert(0, str(ROOT / "tools/test"))
         import inputs
         import parts
+        import selection
 
         cls.enterClassContext(contextlib.chdir(ROOT))
-        cls.inputs, cls.our_parts = inputs, parts.read_parts(Path())
+        cls.inputs, cls.selection, cls.our_parts = inputs, selection, parts.read_parts(Path())
         cls.our_inputs = inputs.Inputs(cls.our_parts)
 
     def test_every_part_has_a_duration_and_the_required_ones_fit_into_70_minutes_from_a_fresh_clone(self):
@@ -311,6 +319,16 @@ class OurParts(unittest.TestCase):
             self.assertEqual(every_part - self.readers(file), set(), file)
         self.assertLessEqual({"lint", "site", "web", "browser", "package"}, self.readers("web/package-lock.json"))
 
+    def test_ten_minutes_include_the_tests_of_the_changed_file(self):
+        for file, expected in {"examples/04-consensus/core/election.cpp": {"cores", "unit", "seeds"},
+                               "lib/disk/store.cpp": {"unit"}, "tools/exercise/grade.py": {"grader"}}.items():
+            affected = self.selection.affected(self.our_parts, self.our_inputs, {file})
+            self.assertLessEqual(expected, {part.name for part in self.selection.nearest_within(affected, {file}, 10)})
+
+    def test_the_settings_of_tools_and_their_unit_tests_select_no_browser(self):
+        for file in (".gitignore", ".clangd", "mypy.ini", "pytest.ini", "tools/exercise/tests/test_check.py"):
+            self.assertNotIn("browser", self.readers(file))
+
     def test_a_chapter_selects_the_parts_that_read_chapters(self):
         expected = {"pages", "workloads", "exercises", "site", "web", "browser", "postgres", "compose"}
         self.assertLessEqual(expected, self.readers("src/transactions/01-outbox.md"))
@@ -323,7 +341,7 @@ class OurParts(unittest.TestCase):
 
     def test_every_pattern_matches_a_file(self):
         files = self.inputs.git("-C", str(ROOT), "ls-files", "--cached", "--others", "--exclude-standard").splitlines()
-        lines = [line for part in self.our_parts for line in (*part.inputs, part.ignores, part.release)]
+        lines = [line for part in self.our_parts for line in (*part.inputs, part.ignores, part.release, part.near)]
         patterns = {word.lstrip("!") for line in lines for word in line}
         unused = [word for word in patterns if not any(self.inputs.matches(file, [word]) for file in files)]
         self.assertEqual(unused, [])

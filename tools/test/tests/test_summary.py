@@ -34,8 +34,9 @@ class Summary(Project):
         self.assertEqual(status, 0)
         self.assertTrue(shown.endswith("\n1 passed, 0 failed, 0 skipped\n"))
 
-    def test_the_processor_time_of_a_commands_children_is_shown_and_remembered(self):
-        self.commit({"tools/test/parts.txt": "part busy\nrun sh -c 'python3 spin.py; true'\npart idle\nrun sleep 1\n",
+    def test_the_processor_time_of_a_commands_orphans_is_shown_and_remembered(self):
+        self.commit({"tools/test/parts.txt": "part busy\nrun sh busy.sh\npart idle\nrun sleep 1\n",
+                     "busy.sh": "(python3 spin.py &) | cat; sleep 1",
                      "spin.py": "import time\nwhile time.process_time() < 1.1: pass\n"})
         for flags in ([], ["--list"]):
             self.assertRegex(self.run_parts(*flags)[1], r"busy +passed .* 1 s CPU.*\n +idle +passed .* 0 s CPU")

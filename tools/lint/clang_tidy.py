@@ -17,7 +17,7 @@ from pathlib import Path
 from build_graph import BUILD, BuildGraph, relative
 from cache import Cache, hash_of
 from files import written_in
-from scripts import findings_of
+from linters import findings_of
 from versions import versions_of
 
 # Version 22 skips library headers, which nearly halves the time. Debian 12 has it only in its security updates.

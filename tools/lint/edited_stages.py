@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import clang_tidy
-import scripts
+import linters
 
 FOLDER = Path("build/edited-stages")
 
@@ -30,10 +30,10 @@ def write_solutions() -> Iterator[tuple[Path, Path]]:
 
 def check(with_cpp: bool) -> Iterator[str]:
     solutions = dict(write_solutions())
-    for linter in scripts.CHECKS_OF_NEW_FILES:
+    for linter in linters.CHECKS_OF_NEW_FILES:
         yield from linter(set(solutions))
     for file, exercise in solutions.items():
         if with_cpp and file.suffix == ".cpp":
             unit = next(unit for unit in clang_tidy.read_units() if exercise / file.name in unit.sources)
             flags = [word for word in shlex.split(unit.command)[1:] if word != str(unit.main)]
-            yield scripts.findings_of(clang_tidy.PROGRAM, "--quiet", file, "--", *flags)
+            yield linters.findings_of(clang_tidy.PROGRAM, "--quiet", file, "--", *flags)

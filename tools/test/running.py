@@ -13,7 +13,7 @@ from pathlib import Path
 
 from counts import tests_in
 from parts import Part
-from progress import Progress, last_lines
+from status_line import Progress, last_lines
 
 SKIPPED_STATUS = 77
 JOBS = str(os.cpu_count() or 1)

@@ -12,7 +12,7 @@ from pathlib import Path
 from unittest import mock
 
 sys.path[:0] = [str(Path(__file__).resolve().parents[2] / name) for name in ("lint", "test", "tidy")]
-clang_tidy, files, scripts = map(importlib.import_module, ("clang_tidy", "files", "scripts"))
+clang_tidy, files, linters = map(importlib.import_module, ("clang_tidy", "files", "linters"))
 
 OLD = {
     ".gitignore": "/build/\n/.lab/\n",
@@ -35,7 +35,7 @@ class Lint(unittest.TestCase):
         self.printed = self.enterContext(contextlib.redirect_stdout(io.StringIO()))
         self.enterContext(mock.patch.dict(os.environ, XDG_CACHE_HOME=self.enterContext(tempfile.TemporaryDirectory())))
         for name in (".clang-tidy", "CMakePresets.json"):
-            shutil.copy(scripts.ROOT / name, name)
+            shutil.copy(linters.ROOT / name, name)
         self.write(OLD)
         self.enterContext(mock.patch.object(files, "older_files", lambda: set(OLD)))
         files.git("init")
@@ -53,12 +53,12 @@ class Lint(unittest.TestCase):
 
     def test_each_tool_reports_a_mistake(self):
         for check, name, text, expected in [
-            (scripts.ruff, "tests/test_a.py", "import os\n", "F401"),
-            (scripts.biome, "tests/a.test.mjs", "debugger;\n", "noDebugger"),
-            (scripts.shellcheck, "run", "#!/bin/sh\nrm $1\n", "SC2086"),
-            (scripts.mypy, "tool", "#!/usr/bin/env python3\ndef f(x): return x\n", "no-untyped-def"),
-            (scripts.tsc, "a.ts", "export const a: number = '1';\n", "TS2322"),
-            (scripts.tsc, "b.js", "export const f = (x) => x;\n", "TS7006"),
+            (linters.ruff, "tests/test_a.py", "import os\n", "F401"),
+            (linters.biome, "tests/a.test.mjs", "debugger;\n", "noDebugger"),
+            (linters.shellcheck, "run", "#!/bin/sh\nrm $1\n", "SC2086"),
+            (linters.mypy, "tool", "#!/usr/bin/env python3\ndef f(x): return x\n", "no-untyped-def"),
+            (linters.tsc, "a.ts", "export const a: number = '1';\n", "TS2322"),
+            (linters.tsc, "b.js", "export const f = (x) => x;\n", "TS7006"),
         ]:
             with self.subTest(name):
                 self.assertIn(expected, self.findings(check, {name: text}))
@@ -70,7 +70,7 @@ class Lint(unittest.TestCase):
             "tests/helper.py": "def f(x):\n    return x\n",
             "tests/helper.mjs": "export const f = (x) => x;\n",
         }
-        for check in scripts.CHECKS_OF_NEW_FILES:
+        for check in linters.CHECKS_OF_NEW_FILES:
             with self.subTest(check.__name__):
                 self.assertEqual(self.findings(check, texts), "")
 
@@ -80,7 +80,7 @@ class Lint(unittest.TestCase):
 
     def test_every_older_file_exists(self):
         listed = importlib.import_module("older_files").older_files()
-        self.assertEqual([name for name in listed if not (scripts.ROOT / name).is_file()], [])
+        self.assertEqual([name for name in listed if not (linters.ROOT / name).is_file()], [])
 
     def test_clang_tidy_reaches_new_sources_tests_and_headers(self):
         texts = {

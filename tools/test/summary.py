@@ -5,9 +5,9 @@ import re
 import sys
 
 from parts import Part
-from progress import duration, last_lines, printable, say
 from results import Results
 from running import Outcome, log_of
+from status_line import duration, last_lines, printable, say
 
 BOLD, RED = "1", "31"
 FAILURE_LINES = 40

@@ -29,7 +29,7 @@ _TYPED_LAB = re.compile(r"\s*(?:\$\s+)?\./lab\b")
 # The book's check has no Docker engine; tests/compose/test_book.py runs the commands of this form.
 # tests/small_host runs those that start a script, each of which needs its own terminal.
 _MAY_BE_TYPED = re.compile(r"\s*($|\{\{#include|\$ docker compose -f examples/[\w-]+/docker-compose\.yml "
-                           r"|\$ (python3|node) examples/0[124]-|--peers )")
+                           r"|\$ \./lab run (python3|node) examples/0[124]-|--peers )")
 
 
 class BadSpec(Exception):
@@ -259,9 +259,11 @@ def check_page(root: Path, page: Page) -> list[Problem]:
     found = []
     for fence in page.fences:
         for number, line in enumerate(fence.body, start=fence.line + 1):
+            if _MAY_BE_TYPED.match(line):
+                continue
             if _TYPED_LAB.match(line):
                 what = "a command of ./lab is captured, not typed: see ./lab book capture --help"
-            elif fence.language in SHELL_LANGUAGES and not _MAY_BE_TYPED.match(line):
+            elif fence.language in SHELL_LANGUAGES:
                 what = "commands and their output are captured, not typed"
             else:
                 continue

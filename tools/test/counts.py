@@ -1,4 +1,4 @@
-"""Counts the tests that a command ran, from its test runner's closing lines."""
+"""Reads a test runner's output: how many tests ran, and whether a test has failed."""
 
 import re
 
@@ -9,6 +9,11 @@ CLOSING_LINES = (
     r"\[=+\] (\d+) tests? from .* ran\.",  # GoogleTest
     r"\N{INFORMATION SOURCE} tests (\d+)",  # Node
 )
+FAILURE_LINE = re.compile(r"Test +#\d+: .*\*\*\*|^test \d+ of \d+: \S+ [FE]+$|^\[  FAILED  \]|^ *✖")  # the same runners
+
+
+def shows_failure(output: list[str]) -> bool:
+    return any(map(FAILURE_LINE.search, output))
 
 
 def tests_in(output: list[str]) -> int:

@@ -11,7 +11,7 @@ import time
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from counts import tests_in
+from counts import shows_failure, tests_in
 from parts import Part
 from status_line import Progress, last_lines
 
@@ -73,13 +73,14 @@ def as_typed(command: list[str]) -> str:
 
 
 def run_command(command: list[str], outcome: Outcome, progress: Progress, deadline: float) -> int | None:
-    """Adds its processor time to `outcome`. Returns its exit status, or None if it was stopped at the deadline."""
+    """Adds its processor time to `outcome`. Returns its exit status, or None at the deadline if no test failed."""
     part = outcome.part
     values = {"{lab}": os.path.abspath("build/release/tools/lab/lab"), "{jobs}": JOBS}
     words = [values.get(word, word) for word in command]
     environment = os.environ | {"LAB_SKIPS": str(skips_of(part))}
     with log_of(part).open("ab", buffering=0) as log:
         log.write(f"$ {' '.join(words)}\n".encode())
+        start = log.tell()
         process = subprocess.Popen([sys.executable, "-I", REAPER, *words], stdin=subprocess.DEVNULL, stdout=log,
                                    stderr=log, env=environment, start_new_session=True)
     try:
@@ -90,7 +91,8 @@ def run_command(command: list[str], outcome: Outcome, progress: Progress, deadli
             if interrupted.is_set():
                 raise KeyboardInterrupt
             progress.show(as_typed(command))
-        return None
+        # Decided before it is stopped, because the interrupt makes running tests fail.
+        return 1 if shows_failure(last_lines(log_of(part), log_of(part).stat().st_size - start)) else None
     finally:
         if process.returncode is None:
             stop(process)

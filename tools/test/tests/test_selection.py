@@ -252,6 +252,12 @@ class TimeLimit(Checkout):
         self.assertIn("stopped at the time limit", shown)
         self.assertEqual(self.states(), {"pages": "skipped"})
 
+    def test_a_test_that_hangs_does_not_hide_an_earlier_failure(self):
+        self.commit({"tools/test/parts.txt": "part a hangs\nminutes 0.01\nrun sh -c 'cat output; sleep 600'\n"})
+        for output in (" 1/2 Test #1: a ...***Failed  1 sec", "test 1 of 2: a.B.test_c F", "✖ a (1ms)"):
+            (self.root / "output").write_text(f"{output}\n")
+            self.assertEqual(self.run_parts("--within", "0.05")[0], 1, output)
+
     def test_ctrl_c_lets_the_running_part_clean_up(self):
         self.write({"scripts/check": "trap 'touch ../cleaned; exit' INT; touch ../began; while :; do sleep 0.1; done"})
         with self.start("scripts") as running:

@@ -29,7 +29,9 @@ class BuildGraph:
         self._read_by: dict[str, set[Path]] = {}
         query = output_of("ninja", "-C", BUILD, "-t", "query", "build.ninja")
         # The CMake files, and the pages and API descriptions that CMake embeds in programs.
-        self._configuration = {relative(BUILD / name) for name in re.findall(r"^ +\| (.+)", query, re.MULTILINE)}
+        names = re.findall(r"^ +\| (.+)", query, re.MULTILINE)
+        # Only the first configuration runs try_compile() and lists its sources, which would change the hashes.
+        self._configuration = {relative(BUILD / name) for name in names if not name.endswith(".cpp")}
 
     def files_of(self, targets: Iterable[str]) -> set[Path]:
         files = set(self._configuration)

@@ -6,9 +6,11 @@ import re
 import shutil
 import signal
 import sys
+import tempfile
 import time
 import unittest
 from pathlib import Path
+from unittest import mock
 
 from project import ROOT, Project
 
@@ -324,6 +326,14 @@ class OurParts(unittest.TestCase):
         for file in ("lab", "package-lock.json", *self.inputs.listed_by_git("ls-files", "tools/setup")):
             self.assertEqual(every_part - self.readers(file), set(), file)
         self.assertLessEqual({"lint", "site", "web", "browser", "package"}, self.readers("web/package-lock.json"))
+
+    def test_a_fresh_clone_has_the_same_inputs_in_its_second_run(self):
+        import build_graph
+
+        tracked = set(map(Path, self.inputs.listed_by_git("ls-files")))
+        with tempfile.TemporaryDirectory() as fresh, mock.patch.object(build_graph, "BUILD", Path(fresh)):
+            first, second = (build_graph.BuildGraph().files_of(["lab"]) & tracked for _ in range(2))
+        self.assertEqual(first, second)
 
     def test_ten_minutes_include_the_tests_of_the_changed_file(self):
         for file, expected in {"examples/04-consensus/core/election.cpp": {"cores", "unit", "seeds"},

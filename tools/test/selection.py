@@ -24,17 +24,17 @@ def affected(parts: list[Part], inputs: Inputs, changed: set[str]) -> list[Part]
 
 def nearest_within(parts: list[Part], changed: set[str], minutes: float) -> list[Part]:
     """Those that fit once the programs are built: first the changed files' own tests, then what CI always runs."""
+    parts = [replace(part, listed_minutes=part.warm_minutes or part.listed_minutes) for part in parts]
     near = [part for part in parts if any(matches(path, [f"tests/{part.name}/", *part.near]) for path in changed)]
     general = [part for part in parts if (part.quick or part.required) and part not in near]
     others = [part for part in without_samples(parts) if part not in near + general]
-    if sum(part.warm_minutes or part.minutes for part in near + general + others) > minutes:
+    if sum(part.minutes for part in near + general + others) > minutes:
         others = []  # a few of them would tell little, and each needs its own packages and builds
     chosen: list[Part] = []
     for part in near + general + others:
-        warm = replace(part, listed_minutes=part.warm_minutes or part.listed_minutes)
-        if warm.minutes <= minutes and all(one.name != part.sample_of for one in chosen):
-            chosen.append(warm)
-            minutes -= warm.minutes
+        if part.minutes <= minutes and all(one.name != part.sample_of for one in chosen):
+            chosen.append(part)
+            minutes -= part.minutes
     return chosen
 
 

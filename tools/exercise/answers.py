@@ -44,6 +44,11 @@ class Answer:
         """A symbolic link to the folder. Once it dangles, the home can be deleted."""
         return self.home / "source" / self.folder.name
 
+    @property
+    def object_folder(self) -> Path:
+        """Where CMake puts the object files of a C++ answer."""
+        return BUILD / "exercises" / "CMakeFiles" / f"mine_{self.folder.name}_code.dir"
+
     def executable(self, target: str) -> Path:
         return self.home / Path(target).name if self.is_compiled else BUILD / target
 

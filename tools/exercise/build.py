@@ -147,7 +147,7 @@ def can_sanitize() -> bool:
 
 def warnings_of(answer: Answer) -> list[str]:
     """Reads what exercises/harness/compile-answer saved when the answer was last compiled."""
-    logs = (BUILD / "exercises" / "CMakeFiles" / f"mine_{answer.folder.name}_code.dir").rglob("*.warnings")
+    logs = answer.object_folder.rglob("*.warnings")
     return compiler_warnings.warnings_in("".join(map(sources.text_of, logs)), answer.folder, answer.files)
 
 

@@ -18,7 +18,7 @@ import commands
 import crashes
 import sources
 import waiting
-from answers import BUILD, Answer
+from answers import Answer
 from editors import TEMPLATES
 from stages import ROOT
 
@@ -79,7 +79,7 @@ def globals_in(answer: Answer) -> list[str]:
     """The global and static variables of a C++ node. A constant with a constructor looks like a variable to nm."""
     if not answer.is_compiled or not answer.is_node or not answer.executable(answer.program).exists():
         return []
-    objects = (BUILD / "exercises" / "CMakeFiles" / f"mine_{answer.folder.name}_code.dir").rglob("*.o")
+    objects = answer.object_folder.rglob("*.o")
     symbols = subprocess.run(["nm", "--demangle", "--line-numbers", "--defined-only", *objects], capture_output=True,
                              text=True, errors="replace", check=False).stdout
     own = {f"{folder}/{file.name}" for file in answer.own_files for folder in (answer.folder, answer.link)}

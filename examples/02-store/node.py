@@ -60,8 +60,7 @@ class Node:
         # What this node has on disk.
         self.copies: dict[str, Entry] = {}
         self.keys: list[str] = []  # of the copies; sorted on demand
-        self.fingerprint = 0  # of them all
-        self.stored_bytes = 0
+        self.fingerprint = self.stored_bytes = 0  # of them all
         self.scan: Json = {}  # in progress: the node, where the chunk starts, and its deadline until it arrives
 
         # Who leads.
@@ -87,7 +86,7 @@ class Node:
         self.saved_positions: list[Json] = []
         self.last_write = self.last_bulk_write = 0
         self.saving: list[tuple[int, Json, int, Json]] = []  # write, record, whom to tell what
-        self.log_bytes = 0  # since the last snapshot
+        self.log_bytes = 0  # logged or deleted since the last snapshot
         self.snapshot: Json = {}  # in progress: the last write that it covers, and the last key saved
 
     def answer(self, told: Json) -> Json:
@@ -558,6 +557,7 @@ class Node:
             if own := self.copies.get(entry["key"]):
                 self.fingerprint ^= fingerprint_of(own)
                 self.stored_bytes -= size_of(own)
+                self.log_bytes += max(0, size_of(own) - size_of(entry))  # only a snapshot frees this space
             else:
                 self.keys.append(entry["key"])
             self.copies[entry["key"]] = entry

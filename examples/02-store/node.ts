@@ -82,7 +82,7 @@ class Node {
   private lastWrite = 0;
   private lastBulkWrite = 0;
   private saving: { write: number; record: Json; to: number; message?: Json }[] = [];
-  private logBytes = 0; // since the last snapshot
+  private logBytes = 0; // logged or deleted since the last snapshot
   private snapshot?: { covers: number; savedTo: string }; // in progress
 
   constructor(config: Json, seed: string) {
@@ -562,7 +562,8 @@ class Node {
     const own = this.copies.get(entry.key);
     this.fingerprint ^= fingerprintOf(entry) ^ (own ? fingerprintOf(own) : 0n);
     this.storedBytes += sizeOf(entry) - (own ? sizeOf(own) : 0);
-    if (!own) this.keys.push(entry.key);
+    if (own) this.logBytes += Math.max(0, sizeOf(own) - sizeOf(entry)); // only a snapshot frees this space
+    else this.keys.push(entry.key);
     this.copies.set(entry.key, entry);
   }
 

@@ -8,10 +8,11 @@ from contextlib import closing
 from http.client import HTTPConnection
 
 from clustertest import ClusterTest
-from realtest import GIVE_UP_AFTER_S, ROOT, RealTest, wait_for
+from realtest import GIVE_UP_AFTER_S, ROOT, RealTest, free_port, wait_for
 from test_any_language import core
 from test_chat import ChatTest, Member
-from test_store import StoreTest
+from test_store import FLAGS, NODE, Node, StoreTest
+from test_store_languages import PYTHON, typescript
 
 TASKS = "/queues/demo/tasks"
 LIMIT = 200_000
@@ -111,6 +112,24 @@ class Store(StoreTest):
         for number in range(1, int(key) + 1):
             wait_for(lambda number=number: self.nodes[1].ask("DELETE", f"/kv/{number}")[0] == 204, "a delete")
         self.nodes[1].put_until_done("new", VALUE)
+
+
+class SingleStoreNode(RealTest):
+    def test_a_delete_makes_room_when_all_data_is_in_the_snapshot(self):
+        for language, command in {"Python": PYTHON, "TypeScript": typescript()}.items():
+            with self.subTest(language):
+                port = free_port()
+                node = Node(NODE, "--id", 1, "--port", port, "--peers", f"1=127.0.0.1:{port + 1}", *FLAGS, *SMALL,
+                            "--core", command, "--snapshot-bytes", 10_000,
+                            "--data-dir", self.folder / language)
+                self.addCleanup(node.clean_up)
+                node.wait_until_it_listens()
+                node.put_until_done("key", VALUE * 2)
+                node.put("key", VALUE * 15)  # the overwritten value makes a snapshot due
+                wait_for(lambda node=node: 0 < usage(node, "start_bytes")[0] - LIMIT < len(VALUE), "a snapshot")
+                self.assertEqual(node.put("new", VALUE), "no_room")
+                wait_for(lambda node=node: node.ask("DELETE", "/kv/key")[0] == 204, "a delete")
+                node.put_until_done("new", VALUE)
 
 
 class Raft(ClusterTest):

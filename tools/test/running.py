@@ -9,6 +9,7 @@ import sys
 import threading
 import time
 from dataclasses import dataclass, field
+from functools import cache
 from pathlib import Path
 
 from counts import shows_failure, tests_in
@@ -98,12 +99,18 @@ def run_command(command: list[str], outcome: Outcome, progress: Progress, deadli
             stop(process)
 
 
+@cache
+def clear_once(log: Path) -> None:
+    """The slices of a part share its log, and a later slice must not erase an earlier slice's failure."""
+    log.parent.mkdir(parents=True, exist_ok=True)
+    log.write_bytes(b"")
+
+
 def run_part(part: Part, since: str, deadline: float) -> Outcome:
     outcome = Outcome(part)
     started = time.monotonic()
     log = log_of(part)
-    log.parent.mkdir(parents=True, exist_ok=True)
-    log.write_bytes(b"")
+    clear_once(log)
     skips_of(part).write_bytes(b"")
     progress = Progress(part.name, log)
     for command in part.command_lines(since):

@@ -142,6 +142,10 @@ run true
         self.assertEqual(status, 2)
         self.assertIn("a b tools", shown)
 
+    def test_the_log_has_every_slice_of_a_run(self):
+        together = self.output_of("bugs:1/2", "bugs:2/2")
+        self.assertEqual(together, self.output_of("bugs:1/2") + self.output_of("bugs:2/2"))
+
     def test_the_commands_in_the_file_of_a_system_run_only_for_it(self):
         self.write({"examples/1-a/parts.txt": "part bugs\nrun echo its own\n"})
         self.assertEqual(self.output_of("bugs:a"), ["its own"])

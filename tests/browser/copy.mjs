@@ -4,7 +4,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 const CAPTURES = 'tools/book/captures';
 const CONTROL = '/fundamentals/03-queue-pattern.html'; // has a command that must be found
 // tests/compose and tests/small_host read these commands from the chapters, and run them.
-const RUN_ELSEWHERE = /^(docker compose |(python3|node) examples\/0[124]-)/;
+const RUN_ELSEWHERE = /^(docker compose |\.\/lab run (python3|node) examples\/0[124]-)/;
 const commandsOf = (text) => text.split(/(?<!\\)\n/);
 
 const EXECUTED = new Set(

@@ -2,18 +2,19 @@
 import assert from 'node:assert/strict';
 import { after, afterEach, before, describe, test } from 'node:test';
 
+import { isChosen } from '../chosen.mjs';
 import { inaccessible, openAt, shot, tabTo, trouble, wider } from './book.mjs';
 import { threeNodes } from './nodes.mjs';
 
 const HOSTILE = '<b>lake</b>.jpg';
 const SYSTEMS = [
-  { system: 'store', program: process.env.STORE, key: 'alps' },
-  { system: 'raft', program: process.env.RAFT, key: 'photo-size' },
+  { system: 'store', topic: 'store', program: process.env.STORE, key: 'alps' },
+  { system: 'raft', topic: 'consensus', program: process.env.RAFT, key: 'photo-size' },
 ];
 
 const leaderOn = (page) => page.locator('.lab-member', { hasText: 'leader' });
 
-for (const { system, program, key } of SYSTEMS) {
+for (const { system, program, key } of SYSTEMS.filter(({ topic }) => isChosen(topic))) {
   describe(system, () => {
     let nodes;
     let browser;

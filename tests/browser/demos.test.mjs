@@ -82,7 +82,7 @@ async function rejoinDuringOutage(page) {
 }
 
 for (const language of ['C++', 'Python']) {
-  test(`${language}: the queue processes photos, and survives a worker and its broker`, async (context) => {
+  test(`${language}: the queue processes photos, and survives a worker and its broker [queue]`, async (context) => {
     const lab = await openLab(context);
     const page = await lab.up('queue', language);
     await headline(page, 'The broker is running, and 3 workers are taking tasks.');
@@ -109,7 +109,7 @@ for (const language of ['C++', 'Python']) {
     await page.getByText('1 task is a dead letter').waitFor();
   });
 
-  test(`${language}: the store replicates, fails over, and honors each consistency level`, async (context) => {
+  test(`${language}: the store replicates, fails over, and honors each consistency level [store]`, async (context) => {
     const lab = await openLab(context);
     const page = await lab.up('store', language);
     await headline(page, 'All 3 nodes respond, and store-3 leads.');
@@ -143,7 +143,7 @@ for (const language of ['C++', 'Python']) {
     await ask(page, { node: 'store-2', level: 'quorum' }, 'Read', /fox\.jpg/);
   });
 
-  test(`${language}: the chat has rooms, presence, order and history on two servers`, async (context) => {
+  test(`${language}: the chat has rooms, presence, order and history on two servers [chat]`, async (context) => {
     const lab = await openLab(context);
     const pat = await lab.up('chat', language);
     const message = (page, text) => page.getByRole('log').locator('li', { hasText: text }).waitFor();
@@ -182,7 +182,7 @@ for (const language of ['C++', 'Python']) {
     assert.equal(await ann.getByRole('log', { name: 'darkroom' }).locator('li').count(), 0);
   });
 
-  test(`${language}: Raft tells ten elections in causal order, and needs a majority to write`, async (context) => {
+  test(`${language}: Raft tells ten elections in causal order, and needs a majority to write [consensus]`, async (context) => {
     const lab = await openLab(context);
     const page = await lab.up('consensus', language);
     for (let round = 1; round <= 10; round++) {
@@ -196,13 +196,14 @@ for (const language of ['C++', 'Python']) {
       await cells(page, `= ${round} MB`, 5);
     }
     await ask(page, { node: 'node-1' }, 'Read', /10 MB/);
+    await audit(page, 'raft'); // while there is a leader, because the first cards have no commands otherwise
     await experiment(lab, page, 'Lose the majority', async () => {
       await headline(page, 'No majority: only 2 of 5 nodes respond, so writes cannot succeed.');
       // The Python leader does not step down without a majority, so a write to it times out.
       const failure = language === 'C++' ? /Nothing was changed/ : /Nothing was changed|may or may not/;
       await ask(page, { value: '11 MB' }, 'Write', failure);
       await ask(page, {}, 'Read locally (may be stale)', /10 MB/);
-      await audit(page, 'raft');
+      assert.deepEqual(await inaccessible(page), []);
     }, async () => {
       await headline(page, /node-4 and node-5 are not responding, but .* writes still work/);
       await ask(page, {}, 'Write', /^Done/);
@@ -211,7 +212,7 @@ for (const language of ['C++', 'Python']) {
   });
 }
 
-test('each page links to its chapter and to the systems that are running, and copies its commands', async (context) => {
+test('each page links to its chapter and to the running systems, and copies its commands [queue]', async (context) => {
   const lab = await openLab(context);
   const queue = await lab.up('queue');
   await queue.getByRole('link', { name: 'Queue' }).waitFor();

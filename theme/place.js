@@ -11,11 +11,10 @@ const place = (() => {
 
   const pages = [...document.querySelectorAll('a')]
     .filter((link) => link.matches('.chapter-item > * > a'))
-    .map((link) => ({
-      name: progress.nameOf(link.href),
-      title: link.textContent.trim(),
-      isOnMap: /^(Session|Your own|Final project)/.test(progress.partOf(link.href)) && !link.closest('.section'),
-    }));
+    .map((link) => ({ name: progress.nameOf(link.href), title: link.textContent.trim(), link }));
+  /** @param {{link: HTMLAnchorElement}} page */
+  const isOnMap = ({ link }) =>
+    !link.closest('.section') && /^(Session|Your own|Final project)/.test(progress.partOf(link.href));
   const headings = () =>
     [...document.querySelectorAll('main :is(h1, h2, h3)[id]')].filter((one) => one.checkVisibility());
   // A diagram that is drawn late can push a link's target down the window.
@@ -39,7 +38,7 @@ const place = (() => {
     };
     const [first] = unfinished(pages);
     if (heading && first?.name === saved) return { ...first, href: `${course.root}${saved}#${heading}` };
-    const page = unfinished(route)[0] ?? unfinished(pages).find(({ isOnMap }) => isOnMap);
+    const page = unfinished(route)[0] ?? unfinished(pages).find(isOnMap);
     return page && { ...page, href: course.root + page.name };
   }
 

@@ -19,11 +19,13 @@ addEventListener('load', () => {
   const search = document.getElementById('mdbook-search-wrapper');
   if (!search) return;
   let goBack = () => {};
-  function beforeInput() {
+  /** @param {Event} event */
+  function beforeInput(event) {
     if (search?.checkVisibility()) {
       if (search.getBoundingClientRect().bottom > 0) requestAnimationFrame(() => search.checkVisibility() || goBack());
       return;
     }
+    if (event instanceof KeyboardEvent && !['s', '/'].includes(event.key)) return; // only these open the search
     const heading = place.headingInView(); // diagrams above it may be drawn meanwhile
     const top = heading?.getBoundingClientRect().top ?? 0;
     goBack = () => {

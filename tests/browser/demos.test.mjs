@@ -182,7 +182,7 @@ for (const language of ['C++', 'Python']) {
     assert.equal(await ann.getByRole('log', { name: 'darkroom' }).locator('li').count(), 0);
   });
 
-  test(`${language}: Raft tells ten elections in causal order, and needs a majority to write [consensus]`, async (context) => {
+  test(`${language}: Raft lists ten elections in causal order, and needs a majority [consensus]`, async (context) => {
     const lab = await openLab(context);
     const page = await lab.up('consensus', language);
     for (let round = 1; round <= 10; round++) {

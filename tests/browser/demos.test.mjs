@@ -2,9 +2,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
+import { isChosen } from '../chosen.mjs';
 import { inaccessible, shot } from './book.mjs';
 import { openLab } from './lab.mjs';
 
+const demo = (system, name, steps) => isChosen(system) && test(name, steps);
 const headline = (page, text) => page.locator('#status strong').getByText(text).waitFor();
 const press = (page, name) => page.getByRole('button', { name, exact: true }).click();
 const event = (page, text) => page.locator('lab-events li').getByText(text).first().waitFor();
@@ -82,7 +84,7 @@ async function rejoinDuringOutage(page) {
 }
 
 for (const language of ['C++', 'Python']) {
-  test(`${language}: the queue processes photos, and survives a worker and its broker [queue]`, async (context) => {
+  demo('queue', `${language}: the queue processes photos, and survives a worker and its broker`, async (context) => {
     const lab = await openLab(context);
     const page = await lab.up('queue', language);
     await headline(page, 'The broker is running, and 3 workers are taking tasks.');
@@ -109,7 +111,7 @@ for (const language of ['C++', 'Python']) {
     await page.getByText('1 task is a dead letter').waitFor();
   });
 
-  test(`${language}: the store replicates, fails over, and honors each consistency level [store]`, async (context) => {
+  demo('store', `${language}: the store replicates, fails over, and honors each consistency level`, async (context) => {
     const lab = await openLab(context);
     const page = await lab.up('store', language);
     await headline(page, 'All 3 nodes respond, and store-3 leads.');
@@ -143,7 +145,7 @@ for (const language of ['C++', 'Python']) {
     await ask(page, { node: 'store-2', level: 'quorum' }, 'Read', /fox\.jpg/);
   });
 
-  test(`${language}: the chat has rooms, presence, order and history on two servers [chat]`, async (context) => {
+  demo('chat', `${language}: the chat has rooms, presence, order and history on two servers`, async (context) => {
     const lab = await openLab(context);
     const pat = await lab.up('chat', language);
     const message = (page, text) => page.getByRole('log').locator('li', { hasText: text }).waitFor();
@@ -182,7 +184,7 @@ for (const language of ['C++', 'Python']) {
     assert.equal(await ann.getByRole('log', { name: 'darkroom' }).locator('li').count(), 0);
   });
 
-  test(`${language}: Raft lists ten elections in causal order, and needs a majority [consensus]`, async (context) => {
+  demo('consensus', `${language}: Raft lists ten elections in causal order, and needs a majority`, async (context) => {
     const lab = await openLab(context);
     const page = await lab.up('consensus', language);
     for (let round = 1; round <= 10; round++) {
@@ -212,7 +214,7 @@ for (const language of ['C++', 'Python']) {
   });
 }
 
-test('each page links to its chapter and to the running systems, and copies its commands [queue]', async (context) => {
+test('each page links to its chapter and to the running systems, and copies its commands', async (context) => {
   const lab = await openLab(context);
   const queue = await lab.up('queue');
   await queue.getByRole('link', { name: 'Queue' }).waitFor();

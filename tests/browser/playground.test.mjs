@@ -8,6 +8,7 @@ import { inaccessible, SHOTS, THEMES, tabTo, trouble, wider } from './book.mjs';
 import { openSite, tabOf } from './site.mjs';
 
 const TIMEOUT = { timeout: 300_000 };
+const TIMEOUT_WITH_BUILD = { timeout: 900_000 }; // the first ./lab replay compiles the simulator
 
 /** A number moves to that millisecond, and a string presses the button whose name starts with it. */
 const SOLUTIONS = {
@@ -129,7 +130,7 @@ for (const browser of ['Chromium', 'Firefox']) {
   });
 }
 
-test('the downloaded plan has the same hash under ./lab replay', TIMEOUT, async (context) => {
+test('the downloaded plan has the same hash under ./lab replay', TIMEOUT_WITH_BUILD, async (context) => {
   const page = await inChromium(context);
   const { play, text } = await openPlayground(tabOf(page), 'figure-8');
   await play(...SOLUTIONS['figure-8'], 'Plan');

@@ -55,6 +55,10 @@ test('the sidebar shows the course on one screen, and unfolds only the current s
 
 test('a glossary link shows its definition in place, or else leads to the glossary', async () => {
   const page = await book.page({ size: [390, 700] });
+  let canFetch = true;
+  await page.route('**/glossary.html', (route, request) =>
+    canFetch || request.isNavigationRequest() ? route.continue() : route.abort(),
+  );
   await page.goto('/design/03-choosing-a-design.html');
   const link = page.getByRole('link', { name: 'stateless' }).first();
   await link.press('Enter');
@@ -65,7 +69,7 @@ test('a glossary link shows its definition in place, or else leads to the glossa
   assert.deepEqual([...trouble(page), ...(await inaccessible(page))], []);
   await page.keyboard.press('Escape');
   await card.waitFor({ state: 'hidden' });
-  await page.route('**/glossary.html', (route) => route.abort(), { times: 1 });
+  canFetch = false;
   await page.keyboard.press('Enter');
   await page.waitForURL('**/glossary.html#stateless');
 });

@@ -232,13 +232,12 @@ test('a press without an answer is told as unknown, a refused one with its reaso
   const id = await makeDeadLetter('unknown', 'a');
   const page = await visit();
   const press = () => page.getByRole('button', { name: `Retry task ${id}` }).click();
-  await page.route('**/retry', (route) => route.abort());
+  let respond = (route) => route.abort();
+  await page.route('**/retry', (route) => respond(route));
+  await page.reload();
   await press();
   await page.getByText(`No response, so task ${id} may or may not have changed.`).waitFor();
-  await page.unroute('**/retry');
-  await page.route('**/retry', (route) =>
-    route.fulfill({ status: 507, json: { detail: "the broker's disk is full" } }),
-  );
+  respond = (route) => route.fulfill({ status: 507, json: { detail: "the broker's disk is full" } });
   await press();
   await page.getByText("The broker rejected that: the broker's disk is full.").waitFor();
   assert.match(await page.locator('#status').innerText(), /The broker is running/);

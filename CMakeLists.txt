@@ -4,7 +4,19 @@ project(distributed_systems_course VERSION 0.7.0 LANGUAGES CXX)
 set(CMAKE_CXX_STANDARD 23)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
-set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
+
+if(PROJECT_IS_TOP_LEVEL)
+  set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
+  if(NOT CMAKE_BUILD_TYPE)
+    set(CMAKE_BUILD_TYPE Debug)
+  endif()
+  include(cmake/library_search.cmake)
+else()
+  # Another project uses our clients. It builds only what it links, and its settings stay its own.
+  set(LAB_PROGRAMS_ONLY ON)
+  set(CMAKE_COMPILE_WARNING_AS_ERROR OFF)
+  set_property(DIRECTORY PROPERTY EXCLUDE_FROM_ALL ON)
+endif()
 
 # ON builds the cores and the simulator alone: no Boost, no threads, no test library. The WebAssembly and
 # arm64 builds and `./lab hunt` need no more.
@@ -14,9 +26,6 @@ option(LAB_PROGRAMS_ONLY "Build only the programs of the systems" OFF)
 option(LAB_FUZZ "Build the libFuzzer targets (clang)" OFF)
 # The presets turn this on. OFF registers each C++ test once, and the default target builds what those tests run.
 option(LAB_TEST_PARTS "Also register whole test programs, real processes and benchmarks, for ./lab test" OFF)
-if(NOT CMAKE_BUILD_TYPE)
-  set(CMAKE_BUILD_TYPE Debug)
-endif()
 
 # Unlike its g++, conda-forge's clang does not record where the toolchain's shared libraries are.
 if(NOT LAB_WASM AND CMAKE_CXX_COMPILER MATCHES "^(.*/toolchain)/bin/clang")
@@ -27,7 +36,6 @@ if(NOT DEFINED CMAKE_CXX_COMPILER_LAUNCHER)
   set(CMAKE_CXX_COMPILER_LAUNCHER sh ${PROJECT_SOURCE_DIR}/cmake/with-ccache)
 endif()
 
-include(cmake/library_search.cmake)
 include(cmake/lab.cmake)
 # lld, which the playgrounds need anyway, links a program with sanitizers several times as fast.
 find_program(LAB_LLD ld.lld-19)
@@ -41,6 +49,12 @@ include(lib/system/system.cmake)
 
 add_subdirectory(lib)
 add_subdirectory(examples)
+if(NOT PROJECT_IS_TOP_LEVEL)
+  # The systems have headers of the same names, so that project includes them by their paths in this repository.
+  target_include_directories(core INTERFACE ${PROJECT_SOURCE_DIR})
+  target_compile_features(core INTERFACE cxx_std_23)
+  return()
+endif()
 if(NOT LAB_PROGRAMS_ONLY)
   add_subdirectory(tests/determinism)
 endif()

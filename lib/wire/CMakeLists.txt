@@ -13,6 +13,10 @@ if(NOT LAB_WASM)
 endif()
 lab_library(wire_json SOURCES json_parse.cpp json_read.cpp USES core wire LINKS Boost::headers)
 
+if(LAB_PROGRAMS_ONLY)
+  return()
+endif()
+
 lab_test(wire_test SOURCES binary_test.cpp frame_test.cpp json_test.cpp trace_test.cpp LINKS wire_json)
 lab_test(wire_roundtrip_test SOURCES roundtrip_test.cpp LINKS wire_json rapidcheck rapidcheck_gtest)
 lab_test(wire_bounds_test SOURCES bounds_test.cpp LINKS wire)

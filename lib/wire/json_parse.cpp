@@ -1,3 +1,6 @@
+// A newer Boost embeds a gdb script, which gdb refuses with a long security warning.
+#define BOOST_ALL_NO_EMBEDDED_GDB_SCRIPTS
+
 #include <algorithm>
 #include <boost/json/basic_parser_impl.hpp>
 #include <boost/json/src.hpp>  // compiles Boost.JSON here, so that only its headers are needed

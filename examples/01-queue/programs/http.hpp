@@ -37,7 +37,7 @@
 #include <string_view>
 #include <vector>
 
-#include "client.hpp"
+#include "../core/client.hpp"
 #include "net/http.hpp"
 #include "net/limits.hpp"
 #include "net/routes.hpp"

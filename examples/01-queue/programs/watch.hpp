@@ -10,8 +10,8 @@
 #include <string>
 #include <utility>
 
+#include "../core/messages.hpp"
 #include "core/contract.hpp"
-#include "messages.hpp"
 
 namespace queue {
 

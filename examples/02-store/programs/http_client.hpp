@@ -4,8 +4,8 @@
 
 #include <expected>
 
+#include "../core/messages.hpp"
 #include "core/client.hpp"
-#include "messages.hpp"
 #include "net/http.hpp"
 
 namespace store {

@@ -7,8 +7,8 @@
 #include <string>
 #include <utility>
 
+#include "../core/messages.hpp"
 #include "core/client.hpp"
-#include "messages.hpp"
 #include "net/http.hpp"
 
 namespace raft {

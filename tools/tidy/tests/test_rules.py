@@ -189,6 +189,8 @@ class Layers(unittest.TestCase):
             for number, header in enumerate(("store.hpp", "http.hpp", "laws.hpp"), 1):
                 broken = rules_broken(f"examples/02-store/{room}/a.cpp", f'#include "{header}"\n', *files)
                 self.assertEqual(broken, set() if number <= good else {"layer"}, (room, header))
+        self.assertEqual(rules_broken("examples/02-store/core/a.cpp", '#include "../programs/http.hpp"\n', *files),
+                         {"layer"})
 
     def test_a_tool_is_never_a_library(self):
         files = [Source(path, "") for path in ("tools/lab/paths.hpp", "lib/process/fd.hpp")]

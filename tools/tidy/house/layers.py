@@ -137,7 +137,7 @@ def check_rooms(source: Source, files: set[str]) -> Iterator[Problem]:
         return
     system, room = here.groups()
     for line, path, _ in source.includes:
-        owners = {other for other in ROOMS if posixpath.normpath(f"{system}/{other}/{path}") in files}
+        owners = {other for other in ROOMS if f"{system}/{other}/" + path.removeprefix(f"../{other}/") in files}
         if owners and not owners & {room, *ROOMS[room]}:
             yield Problem(source.path, line, "layer", f"{room}/ may not use {owners.pop()}/")
 

@@ -9,7 +9,6 @@
 
 namespace net {
 
-namespace http = boost::beast::http;
 using boost::asio::ip::tcp;
 using Error = boost::system::error_code;
 
@@ -29,17 +28,6 @@ std::string to_text(const HttpRequest& request, const std::string& server) {
   text += "\r\n";
   text += request.body.view();
   return text;
-}
-
-HttpResponse to_response(http::response<http::string_body>&& message) {
-  HttpResponse response;
-  response.status = message.result_int();
-  response.content_type = std::string(message[http::field::content_type]);
-  for (const auto& field : message) {
-    response.headers.push_back({std::string(field.name_string()), std::string(field.value())});
-  }
-  response.body = core::Bytes(std::move(message.body()));
-  return response;
 }
 
 }  // namespace
@@ -72,9 +60,7 @@ void ClientConnection::open() {
 void ClientConnection::send(ClientOutbox::Call call) {
   call_ = call.request;
   since_ = std::chrono::steady_clock::now();
-  parser_.emplace();
-  parser_->eager(true);
-  parser_->body_limit(options_.max_response_bytes);
+  parser_.emplace(options_.max_header_bytes, options_.max_response_bytes);
   out_ = to_text(call.http, server_);
   writing_ = true;
   boost::asio::async_write(socket_, boost::asio::buffer(out_),
@@ -106,13 +92,13 @@ bool ClientConnection::parse(std::string& why) {
       why = "it sent unexpected data";
       return false;
     }
-    Error error;
-    in_.consume(parser_->put(in_.data(), error));
-    if (error == http::error::need_more) return true;
-    if (error) {
-      why = error.message();
+    const auto taken = parser_->put({static_cast<const char*>(in_.cdata().data()), in_.size()});
+    if (!taken) {
+      why = taken.error().detail;
       return false;
     }
+    in_.consume(*taken);
+    if (!parser_->is_done()) return true;
   }
   return true;
 }
@@ -120,12 +106,13 @@ bool ClientConnection::parse(std::string& why) {
 /// A response may be here before the last byte of its request has been sent; both must have ended.
 void ClientConnection::finish_call() {
   if (writing_ || !call_ || !parser_ || !parser_->is_done()) return;
-  auto message = parser_->release();
+  const bool keep_alive = parser_->keeps_alive();
+  HttpResponse response = std::move(parser_->message());
+  response.content_type = response.header("content-type");
   parser_.reset();
   const core::RequestId request = *std::exchange(call_, std::nullopt);
-  const bool keep_alive = message.keep_alive();
   const auto self = shared_from_this();
-  sink_.on_answered(*this, request, to_response(std::move(message)));
+  sink_.on_answered(*this, request, std::move(response));
   if (!keep_alive) close(server_ + " ended the connection");
 }
 

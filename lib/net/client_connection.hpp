@@ -5,14 +5,13 @@
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/tcp.hpp>
 #include <boost/beast/core/flat_buffer.hpp>
-#include <boost/beast/http/parser.hpp>
-#include <boost/beast/http/string_body.hpp>
 #include <memory>
 #include <optional>
 #include <string>
 
 #include "net/client_loop.hpp"
 #include "net/clocks.hpp"
+#include "net/http_parser.hpp"
 
 namespace net {
 
@@ -45,8 +44,6 @@ class ClientConnection : public std::enable_shared_from_this<ClientConnection> {
   void close(const std::string& why);
 
  private:
-  using Parser = boost::beast::http::response_parser<boost::beast::http::string_body>;
-
   void read();
   bool parse(std::string& why);
   void finish_call();
@@ -65,7 +62,7 @@ class ClientConnection : public std::enable_shared_from_this<ClientConnection> {
   std::optional<core::RequestId> call_;
   std::string out_;
   boost::beast::flat_buffer in_;
-  std::optional<Parser> parser_;
+  std::optional<HttpParser<HttpResponse>> parser_;
 };
 
 }  // namespace net

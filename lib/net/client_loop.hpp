@@ -18,11 +18,14 @@ struct ClientOptions {
   std::vector<std::string> servers;  // "host:port"; tried in turn
   std::uint32_t connect_timeout_ms = 2'000;
   std::uint32_t call_timeout_ms = 60'000;  // then its connection is given up, its outcome `unknown`
+  /// Of a response's body; beyond: its connection is closed, its outcome `unknown`.
   std::uint32_t max_response_bytes = 16 << 20;
   std::uint32_t max_connections = 16;   // calls at the same time; further ones wait for their turn
   std::uint32_t max_waiting = 1'000;    // calls that wait; beyond: refused
   std::uint32_t first_retry_ms = 50;    // to connect again; doubles with each failure, with jitter,
   std::uint32_t last_retry_ms = 2'000;  // up to this
+  /// Of a response's header, and separately of its chunk extensions and trailers; beyond: closed.
+  std::uint32_t max_header_bytes = 16 << 10;
 };
 
 /// Why there is no response. `refused`: the request was never sent. `unknown`: it may have been

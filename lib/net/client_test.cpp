@@ -107,6 +107,10 @@ std::string answer(const std::string& text, const std::string& headers = "") {
          "\r\n\r\n" + text;
 }
 
+std::string chunked_answer(const std::string& chunks) {
+  return "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n" + chunks;
+}
+
 TEST(Client, GetsAnswers) {
   TestNode node({});
   TestClient client(to({address_of(node)}));
@@ -129,8 +133,10 @@ TEST(Client, SendsARequestThatAnyServerUnderstands) {
   EXPECT_EQ(client.next(), "1: 1");
   client.call(toy::Verb::echo, "two");
   server.read_to("two");  // on the same connection
-  server.send(answer("2"));
+  server.send(chunked_answer("1\r\n2\r\n0\r\nConnection: close\r\n\r\n"));
   EXPECT_EQ(client.next(), "2: 2");
+  client.call(toy::Verb::echo, "three");
+  EXPECT_TRUE(server.read_to("three").ends_with("three"));  // a trailer is not a header
 }
 
 TEST(Client, OpensAConnectionForEachCallThatWouldWait) {
@@ -326,6 +332,9 @@ INSTANTIATE_TEST_SUITE_P(
     testing::Values(Lie{"NoHttp", "SSH-2.0-OpenSSH_9.2\r\n"},
                     Lie{"AnAnswerThatIsTooLarge", answer(std::string(101, 'x'))},
                     Lie{"ALengthThatIsNone", "HTTP/1.1 200 OK\r\nContent-Length: few\r\n\r\n"},
+                    Lie{"ALongTrailer",
+                        chunked_answer("0\r\nX: " + std::string(70'000, 'x') + "\r\n\r\n")},
+                    Lie{"AChunkSizeWithoutEnd", chunked_answer(std::string(20'000, '0'))},
                     Lie{"HeadersWithoutEnd", "HTTP/1.1 200 OK\r\nX: " + std::string(100'000, 'x')}),
     [](const auto& test) { return test.param.name; });
 

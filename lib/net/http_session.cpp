@@ -1,15 +1,11 @@
 #include "net/http_session.hpp"
 
 #include <algorithm>
-#include <boost/beast/http/error.hpp>
-#include <boost/beast/http/rfc7230.hpp>
 #include <utility>
 
 #include "net/readiness.hpp"
 
 namespace net {
-
-namespace http = boost::beast::http;
 
 namespace {
 
@@ -18,34 +14,18 @@ constexpr std::size_t request_bytes_at_once = 16 << 10;
 /// busy connection at once, the client could not tell whether its last request was executed.
 constexpr std::uint32_t stopping_idle_ms = 500;
 
-HttpRequest to_request(http::request<http::string_body>&& message) {
-  HttpRequest request;
-  request.method = message.method_string();
-  if (request.method == "HEAD") request.method = "GET";
-  const std::string_view target(message.target().data(), message.target().size());
-  const std::size_t question = target.find('?');
-  request.path = target.substr(0, question);
-  if (question != std::string_view::npos) request.query = target.substr(question + 1);
-  request.headers.reserve(static_cast<std::size_t>(std::distance(message.begin(), message.end())));
-  for (const auto& field : message) {
-    request.headers.push_back({std::string(field.name_string()), std::string(field.value())});
-  }
-  request.body = core::Bytes(std::move(message.body()));
-  return request;
-}
-
 /// What comes compressed would be kept so, and whoever reads it would not know.
 std::optional<std::pair<std::uint32_t, std::string_view>> encoding_refused(
-    const http::request<http::string_body>& message) {
-  const auto is_other = [&](http::field field, std::string_view known) {
-    const auto [first, last] = message.equal_range(field);
-    return first != last &&
-           (std::next(first) != last || !boost::beast::iequals(first->value(), known));
+    const HttpRequest& request) {
+  const auto is_other = [&](std::string_view name, std::string_view known) {
+    const auto lines = std::ranges::count_if(
+        request.headers, [name](const HttpHeader& line) { return same_name(line.name, name); });
+    return lines > 1 || (lines == 1 && !same_name(request.header(name), known));
   };
-  if (is_other(http::field::transfer_encoding, "chunked")) {
+  if (is_other("transfer-encoding", "chunked")) {
     return {{501, "Only the chunked transfer encoding is supported."}};
   }
-  if (is_other(http::field::content_encoding, "identity")) {
+  if (is_other("content-encoding", "identity")) {
     return {{415, "Compressed bodies are not supported: remove the Content-Encoding."}};
   }
   return {};
@@ -67,9 +47,11 @@ HttpSession::HttpSession(boost::asio::ip::tcp::socket socket, core::SessionId id
 
 void HttpSession::start() { read(); }
 
+/// `full_` changes only between turns, and one turn can read thousands of pipelined requests that
+/// the host answers at once. So this also looks at the send buffer itself.
 bool HttpSession::may_read() const {
-  return !closed_ && !stop_reading_ && !full_ && sink_.takes_requests() &&
-         slots_.size() < limits_.max_outstanding;
+  return !closed_ && !stop_reading_ && !full_ && writer_.bytes() <= limits_.send_high_bytes &&
+         sink_.takes_requests() && slots_.size() < limits_.max_outstanding;
 }
 
 void HttpSession::read() {
@@ -99,23 +81,19 @@ void HttpSession::parse() {
 /// False when more bytes are needed, or none are wanted any more.
 bool HttpSession::parse_some() {
   if (!parser_) {
-    parser_.emplace();
-    parser_->eager(true);
-    parser_->header_limit(limits_.max_header_bytes);
-    parser_->body_limit(limits_.max_body_bytes);
+    parser_.emplace(limits_.max_header_bytes, limits_.max_body_bytes);
     header_seen_ = false;
     request_since_ = sink_.now();
   }
-  boost::beast::error_code error;
-  in_.consume(parser_->put(in_.data(), error));
-  if (error && error != http::error::need_more) {
-    refuse(error);
+  const auto taken = parser_->put({static_cast<const char*>(in_.cdata().data()), in_.size()});
+  if (!taken) {
+    refuse(taken.error().status, taken.error().detail + ".");
     return false;
   }
+  in_.consume(*taken);
   if (!parser_->is_done()) {
     if (parser_->is_header_done() && !header_seen_) on_header();
-    // need_more: the bytes that are left are the beginning of something that is not complete.
-    return !error && in_.size() > 0 && !stop_reading_;
+    return false;
   }
   accept_request();
   return true;
@@ -124,9 +102,9 @@ bool HttpSession::parse_some() {
 void HttpSession::on_header() {
   header_seen_ = true;
   request_since_ = sink_.now();
-  const auto expect = parser_->get()[http::field::expect];
+  const std::string_view expect = parser_->message().header("expect");
   if (expect.empty()) return;
-  if (!boost::beast::iequals(expect, "100-continue")) {
+  if (!same_name(expect, "100-continue")) {
     return refuse(417, "Only 'Expect: 100-continue' is supported.");
   }
   if (!slots_.empty())
@@ -136,35 +114,19 @@ void HttpSession::on_header() {
 }
 
 void HttpSession::accept_request() {
-  auto message = parser_->release();
+  const bool keep_alive = parser_->keeps_alive() && !sink_.is_stopping();
+  const bool is_old = parser_->is_http_1_0();
+  HttpRequest message = std::move(parser_->message());
   parser_.reset();
   request_since_ = sink_.now();
   if (const auto refusal = encoding_refused(message))
     return refuse(refusal->first, refusal->second);
   const core::RequestId request{++last_request_};
-  const bool keep_alive = message.keep_alive() && !sink_.is_stopping();
-  slots_.push_back({request,
-                    message.method() == http::verb::head,
-                    keep_alive,
-                    std::nullopt,
-                    {},
-                    message.version() < 11,
-                    request_since_});
+  const bool is_head = message.method == "HEAD";
+  if (is_head) message.method = "GET";
+  slots_.push_back({request, is_head, keep_alive, std::nullopt, {}, is_old, request_since_});
   if (!keep_alive) stop_reading_ = true;
-  sink_.on_request(*this, request, to_request(std::move(message)));
-}
-
-void HttpSession::refuse(boost::beast::error_code error) {
-  if (error == http::error::header_limit || error == http::error::buffer_overflow) {
-    return refuse(431, "The request line and headers must not exceed " +
-                           std::to_string(limits_.max_header_bytes) + " bytes together.");
-  }
-  if (error == http::error::body_limit) {
-    return refuse(413,
-                  "The body must not exceed " + std::to_string(limits_.max_body_bytes) + " bytes.");
-  }
-  if (error == http::error::bad_version) return refuse(505, "Use HTTP/1.1.");
-  refuse(400, "The request is not well-formed HTTP: " + error.message() + ".");
+  sink_.on_request(*this, request, std::move(message));
 }
 
 void HttpSession::refuse(std::uint32_t status, std::string_view detail) {

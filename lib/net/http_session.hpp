@@ -4,8 +4,6 @@
 
 #include <boost/asio/ip/tcp.hpp>
 #include <boost/beast/core/flat_buffer.hpp>
-#include <boost/beast/http/parser.hpp>
-#include <boost/beast/http/string_body.hpp>
 #include <chrono>
 #include <deque>
 #include <memory>
@@ -15,6 +13,7 @@
 #include "core/ids.hpp"
 #include "net/clocks.hpp"
 #include "net/http.hpp"
+#include "net/http_parser.hpp"
 #include "net/options.hpp"
 #include "net/socket_writer.hpp"
 
@@ -89,8 +88,6 @@ class HttpSession : public std::enable_shared_from_this<HttpSession> {
   }
 
  private:
-  using Parser = boost::beast::http::request_parser<boost::beast::http::string_body>;
-
   /// A request that waits for its response, or a response that waits for those before it.
   struct Slot {
     core::RequestId request;
@@ -112,7 +109,6 @@ class HttpSession : public std::enable_shared_from_this<HttpSession> {
   void on_header();
   /// Answers what cannot be read on, after the requests before it, and closes.
   void refuse(std::uint32_t status, std::string_view detail);
-  void refuse(boost::beast::error_code error);
   void refuse(const HttpResponse& response);
   void pop_answered();
   void append_response(const Slot& slot, const HttpResponse& response, std::string& out) const;
@@ -126,7 +122,7 @@ class HttpSession : public std::enable_shared_from_this<HttpSession> {
   HttpSink& sink_;
 
   boost::beast::flat_buffer in_;
-  std::optional<Parser> parser_;
+  std::optional<HttpParser<HttpRequest>> parser_;
   std::uint64_t last_request_ = 0;
   bool reading_ = false;
   bool stop_reading_ = false;  // after a `Connection: close`, a refusal or a shut-down

@@ -69,13 +69,64 @@ TEST(HttpSession, ClosesOrKeepsTheConnectionAsTheClientSays) {
   EXPECT_TRUE(response.ends_with("\r\n\r\nlast")) << response;
 }
 
+std::string chunked(const std::string& chunks) {
+  return "POST /echo HTTP/1.1\r\nHost: localhost\r\nTransfer-Encoding: chunked\r\n\r\n" + chunks;
+}
+
+std::string repeated(const std::string& text, int times) {
+  std::string all;
+  for (int i = 0; i < times; ++i) all += text;
+  return all;
+}
+
 TEST(HttpSession, TakesABodyInChunks) {
   TestNode node({});
   RawSocket socket(node.port());
-  socket.send(
-      "POST /echo HTTP/1.1\r\nHost: localhost\r\nTransfer-Encoding: chunked\r\n\r\n"
-      "5\r\nhello\r\n6\r\n world\r\n0\r\n\r\n");
+  socket.send(chunked("5\r\nhello\r\n6\r\n world\r\n0\r\n\r\n"));
   EXPECT_EQ(body_of(socket.read_response()), "hello world");
+  socket.send(chunked(repeated("00000001\r\nx\r\n", 20'000) + "0\r\n\r\n"));
+  EXPECT_EQ(body_of(socket.read_response()), std::string(20'000, 'x'));
+}
+
+TEST(HttpSession, TakesChunksWhereverAReadEnds) {
+  TestNode node({});
+  RawSocket socket(node.port());
+  const std::string long_line = "1;" + std::string(9'000, 'e');
+  for (const std::string& part :
+       {chunked("0"), std::string("\r\n"), std::string("\r"), "\n" + chunked(long_line),
+        std::string("\r\nx\r\n0\r\nA: b\r\n"), std::string("\r\n")}) {
+    socket.send(part);
+    ask(node.port(), "/health");  // by then the node has read the part
+  }
+  EXPECT_TRUE(socket.read_response().starts_with("HTTP/1.1 200"));
+  EXPECT_EQ(body_of(socket.read_response()), "x");
+}
+
+TEST(HttpSession, IgnoresTrailers) {
+  TestNode node({});
+  RawSocket socket(node.port());
+  for (const std::string trailer :
+       {"Host: elsewhere", "Origin: http://elsewhere", "Range: bytes=1-", "Connection: close",
+        "Content-Encoding: gzip", "A: b"}) {
+    socket.send(chunked("1\r\nx\r\n0\r\n" + trailer + "\r\n\r\n"));
+    EXPECT_EQ(body_of(socket.read_response()), "x") << trailer;
+  }
+}
+
+TEST(HttpSession, CountsAHeaderAcrossReadsAndNamesTheLimit) {
+  NodeOptions options;
+  options.http_limits.max_header_bytes = 100;
+  TestNode node(options);
+  const auto response_to = [&](std::size_t bytes) {
+    RawSocket socket(node.port());
+    const std::string start = "GET /echo/x HTTP/1.1\r\nHost: localhost\r\nX:";
+    socket.send(start);
+    ask(node.port(), "/health");  // by then the node has read the start
+    socket.send(std::string(bytes - start.size() - 4, 'x') + "\r\n\r\n");
+    return body_of(socket.read_response());
+  };
+  EXPECT_EQ(response_to(100), "x");
+  EXPECT_TRUE(response_to(101).contains("headers must not exceed 100 bytes"));
 }
 
 TEST(HttpSession, TellsTheCoreThatAClientHasGone) {
@@ -243,6 +294,12 @@ INSTANTIATE_TEST_SUITE_P(
         Refusal{"ARequestLineWithoutEnd", "GET /" + std::string(600, 'x'), "431"},
         Refusal{"HeaderTooLarge",
                 get("/echo/x", "Host: localhost\r\nX: " + std::string(600, 'x') + "\r\n"), "431"},
+        Refusal{"ATrailerThatNoFieldCanHold",
+                chunked("0\r\nX: " + std::string(70'000, 'x') + "\r\n\r\n"), "431"},
+        Refusal{"ManyTrailers", chunked("0\r\n" + repeated("X: y\r\n", 100)), "431"},
+        Refusal{"AChunkSizeWithoutEnd", chunked(std::string(600, '0')), "431"},
+        Refusal{"ManyChunkExtensions",
+                chunked(repeated("1;" + std::string(100, 'e') + "\r\nx\r\n", 10)), "431"},
         Refusal{"AnotherExpectation",
                 "POST /echo HTTP/1.1\r\nHost: localhost\r\nContent-Length: 2\r\nExpect: a "
                 "miracle\r\n\r\n",
@@ -305,6 +362,16 @@ TEST(HttpSession, ReadsNothingMoreFromAClientThatIsBehindAndTellsTheCore) {
   EXPECT_EQ(body_of(slow.read_response()), large);
   EXPECT_EQ(body_of(slow.read_response()), "later");
   EXPECT_EQ(backlogs(), "full free ");
+}
+
+TEST(HttpSession, PausesWithinATurnWhenItsOwnResponsesFillTheSendBuffer) {
+  NodeOptions options;
+  options.http_limits.send_cap_bytes = 2 << 20;
+  TestNode node(options);
+  ask(node.port(), "/keep/" + std::string(16'000, 'x'));  // which /state then shows
+  RawSocket socket(node.port());
+  socket.send(repeated(get("/state"), 1'000));
+  for (int i = 0; i < 1'000; ++i) ASSERT_GT(socket.read_response().size(), 16'000U) << i;
 }
 
 TEST(HttpSession, ClosesAConnectionWhoseAnswersAreMoreThanItMayKeepWaiting) {

@@ -13,10 +13,11 @@
 namespace net {
 
 struct HttpLimits {
-  std::uint32_t max_connections = 1'000;      // beyond: 503 except for probes, closed
-  std::uint32_t max_turned_away = 64;         // of those at a time; beyond: the oldest is closed
-  std::uint32_t max_header_bytes = 16 << 10;  // beyond: 431, closed
-  std::uint32_t max_body_bytes = 1 << 20;     // beyond: 413, closed
+  std::uint32_t max_connections = 1'000;  // beyond: 503 except for probes, closed
+  std::uint32_t max_turned_away = 64;     // of those at a time; beyond: the oldest is closed
+  /// Of the header, and separately of the chunk extensions and trailers; beyond: 431, closed.
+  std::uint32_t max_header_bytes = 16 << 10;
+  std::uint32_t max_body_bytes = 1 << 20;  // beyond: 413, closed
   /// Requests of one connection that wait for their answer. At the limit nothing more is read from
   /// it.
   std::uint32_t max_outstanding = 32;

@@ -99,6 +99,9 @@ class BadInput(RealTest):
         self.refused(
             request(f"POST {TASKS} HTTP/1.1", "Transfer-Encoding: chunked", body=endless * 2), 413
         )
+        trailer = 'd\r\n{"payload":1}\r\n0\r\nX-Note: ' + "y" * 70_000 + "\r\n\r\n"
+        chunked = request(f"POST {TASKS} HTTP/1.1", "Transfer-Encoding: chunked", body=trailer)
+        self.refused(chunked, 431, "trailers", "16384")
         self.refused(post(TASKS, '{"payload":"' + "x" * 65_535 + '"}'), 413, "65536")
         self.assert_nothing_changed()
 

@@ -27,10 +27,11 @@
 
 namespace net {
 
-class TestNode {
+template <class Api>
+class TestNodeWith {
  public:
-  explicit TestNode(const NodeOptions& options, const toy::Setup& setup = {}) {
-    auto opened = Node<toy::Toy, toy::Api>::open(setup, options, {});
+  explicit TestNodeWith(const NodeOptions& options, const toy::Setup& setup = {}) {
+    auto opened = Node<toy::Toy, Api>::open(setup, options, {});
     if (!opened) {
       ADD_FAILURE() << opened.error();
       std::abort();
@@ -38,9 +39,9 @@ class TestNode {
     node_ = std::move(*opened);
     thread_ = std::thread([this] { ended_ = node_->run(); });
   }
-  ~TestNode() { std::ignore = stop(); }
-  TestNode(const TestNode&) = delete;
-  TestNode& operator=(const TestNode&) = delete;
+  ~TestNodeWith() { std::ignore = stop(); }
+  TestNodeWith(const TestNodeWith&) = delete;
+  TestNodeWith& operator=(const TestNodeWith&) = delete;
 
   void ask_to_stop() { node_->stop(); }
   /// What run() returned.
@@ -58,10 +59,12 @@ class TestNode {
   std::uint16_t peer_port() const { return node_->peer_port(); }
 
  private:
-  std::unique_ptr<Node<toy::Toy, toy::Api>> node_;
+  std::unique_ptr<Node<toy::Toy, Api>> node_;
   std::thread thread_;
   std::expected<void, std::string> ended_;
 };
+
+using TestNode = TestNodeWith<toy::Api>;
 
 inline sockaddr_in loopback(std::uint16_t port) {
   sockaddr_in address{};
@@ -141,6 +144,12 @@ class RawSocket {
   bool go_deaf() {
     const int hops = 255;
     return ::setsockopt(descriptor_, IPPROTO_IP, IP_MINTTL, &hops, sizeof hops) == 0;
+  }
+
+  /// Closing then frees the port at once, instead of leaving it in TIME_WAIT.
+  void reset_on_close() {
+    const linger none{1, 0};
+    EXPECT_EQ(::setsockopt(descriptor_, SOL_SOCKET, SO_LINGER, &none, sizeof none), 0);
   }
 
   /// Whether something has come, or comes within so many milliseconds.

@@ -80,7 +80,10 @@ std::optional<HttpResponse> RequestGuard::check(const HttpRequest& request) {
   const auto hosts = std::ranges::count_if(
       request.headers, [](const HttpHeader& header) { return same_name(header.name, "host"); });
   if (hosts != 1) return problem(400, "Send one Host header.");
-  const auto host = parse_host(request.header("host"));
+  const std::string_view host_text = request.header("host");
+  const std::string_view origin = request.header("origin");
+  if (origin.empty() && host_text == last_known_host_) return std::nullopt;
+  const auto host = parse_host(host_text);
   if (!host || !known(host->host)) {
     const std::string name = host ? host->host : "NAME";
     return reject(421,
@@ -89,7 +92,7 @@ std::optional<HttpResponse> RequestGuard::check(const HttpRequest& request) {
                       name + ". If ./lab started it, run ./lab down, then LAB_ALLOW_HOSTS=" + name +
                       " ./lab up.");
   }
-  const std::string_view origin = request.header("origin");
+  last_known_host_ = host_text;
   if (origin.empty() || served_here(origin, *host)) return std::nullopt;
   if (named_origin(request).empty()) return reject(403, origin_mismatch(origin, *host));
   if (is_preflight(request)) return preflight_passed();

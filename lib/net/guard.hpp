@@ -40,6 +40,8 @@ class RequestGuard {
 
   std::vector<std::string> hosts_;
   std::vector<std::string> origins_;
+  /// The last Host header that passed. Clients repeat it, so most requests need not parse it.
+  std::string last_known_host_ = "localhost";
   std::uint16_t port_ = 0;
   std::map<unsigned, SteadyTime> quiet_until_;  // by status: limits the rate of log lines
 };

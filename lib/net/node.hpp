@@ -152,11 +152,12 @@ class CoreDriver final : public Driver {
  public:
   using P = typename Core::Protocol;
 
-  CoreDriver(Core core, Api api, core::Start<P> start, Recorder recorder)
+  CoreDriver(Core core, Api api, core::Start<P> start, Recorder recorder, bool has_disk = true)
       : core_(std::move(core)),
         api_(std::move(api)),
         recorder_(std::move(recorder)),
-        disk_(start.disk.value_or(core::DiskId{})) {
+        disk_(start.disk.value_or(core::DiskId{})),
+        has_disk_(has_disk) {
     inputs_.push_back(std::move(start));
   }
 
@@ -318,7 +319,10 @@ class CoreDriver final : public Driver {
     for (auto& send : ready_.messages) {
       outbox.messages.push_back({send.to, send.lane, wire::encode(send.message)});
     }
-    for (const auto& write : ready_.writes) outbox.writes.push_back(disk::to_raw(write));
+    for (auto& write : ready_.writes) {
+      if (!has_disk_) write.records.clear();  // nothing would read them, so they are not encoded
+      outbox.writes.push_back(disk::to_raw(write));
+    }
     outbox.loads = std::move(ready_.loads);
     outbox.closes = std::move(ready_.closes);
     outbox.peers = std::move(ready_.peers);
@@ -357,6 +361,7 @@ class CoreDriver final : public Driver {
   Api api_;
   Recorder recorder_;
   core::DiskId disk_;
+  bool has_disk_;
   core::Door door_;
   OpenQuestions<Api, Core> questions_;
   std::vector<core::Input<P>> inputs_;      // since the last turn
@@ -395,7 +400,7 @@ class Node {
         std::move(made), std::move(api),
         core::Start<P>{std::move(*recovered), folder->incarnation,
                        options.peers ? std::optional(folder->disk) : std::nullopt},
-        std::move(*recorder));
+        std::move(*recorder), folder->store.has_value());
     std::unique_ptr<Node> node(new Node(options, std::move(*folder), std::move(driver)));
     auto listening = node->loop_.listen();
     if (!listening) return std::unexpected(std::move(listening).error());

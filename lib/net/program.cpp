@@ -1,15 +1,18 @@
 #include "net/program.hpp"
 
-#include <spdlog/pattern_formatter.h>
+#include <spdlog/fmt/fmt.h>
+#include <spdlog/formatter.h>
 #include <spdlog/sinks/ostream_sink.h>
 #include <spdlog/sinks/stdout_color_sinks.h>
 #include <spdlog/spdlog.h>
 #include <unistd.h>
 
 #include <cstdlib>
+#include <ctime>
 #include <iostream>
 #include <memory>
 #include <sstream>
+#include <utility>
 
 #include "net/address.hpp"
 
@@ -17,21 +20,37 @@ namespace net {
 
 namespace {
 
-/// "warning: ": most lines are information, and a word on each of them would hide the others.
-class LevelUnlessInfo final : public spdlog::custom_flag_formatter {
+/// "12:00:00.000  warning: text". Most lines are information, and a word on each of them would hide
+/// the others. Unlike a pattern of spdlog, this formats the clock only once a second.
+class LineFormatter final : public spdlog::formatter {
  public:
-  void format(const spdlog::details::log_msg& line, const std::tm&,
-              spdlog::memory_buf_t& out) override {
-    if (line.level == spdlog::level::info) return;
-    const std::string_view level = spdlog::level::to_string_view(line.level).data();
-    out.append(level.data(), level.data() + level.size());
-    out.push_back(':');
-    out.push_back(' ');
+  void format(const spdlog::details::log_msg& line, spdlog::memory_buf_t& out) override {
+    const std::int64_t ms = line.time.time_since_epoch() / std::chrono::milliseconds(1);
+    if (std::exchange(second_, ms / 1'000) != ms / 1'000) {
+      std::tm local{};
+      ::localtime_r(&second_, &local);
+      clock_ = fmt::format("{:02}:{:02}:{:02}.", local.tm_hour, local.tm_min, local.tm_sec);
+    }
+    out.append(clock_);
+    for (const int unit : {100, 10, 1}) out.push_back(static_cast<char>('0' + ms / unit % 10));
+    out.append(std::string_view("  "));
+    line.color_range_start = out.size();
+    if (line.level != spdlog::level::info) {
+      out.append(spdlog::level::to_string_view(line.level));
+      out.append(std::string_view(": "));
+    }
+    line.color_range_end = out.size();
+    out.append(line.payload);
+    out.push_back('\n');
   }
 
-  std::unique_ptr<spdlog::custom_flag_formatter> clone() const override {
-    return std::make_unique<LevelUnlessInfo>();
+  std::unique_ptr<spdlog::formatter> clone() const override {
+    return std::make_unique<LineFormatter>();
   }
+
+ private:
+  std::time_t second_ = -1;
+  std::string clock_;  // of that second
 };
 
 /// A person gets each line at once. Into a file or a pipe the lines of a turn go together: the loop
@@ -105,9 +124,7 @@ void add_client_flags(flags::Flags& flags, ClientHostOptions& options) {
 
 void start_log() {
   auto logger = std::make_shared<spdlog::logger>("program", log_sink());
-  auto formatter = std::make_unique<spdlog::pattern_formatter>();
-  formatter->add_flag<LevelUnlessInfo>('*').set_pattern("%H:%M:%S.%e  %^%*%$%v");
-  logger->set_formatter(std::move(formatter));
+  logger->set_formatter(std::make_unique<LineFormatter>());
   logger->flush_on(spdlog::level::warn);
   spdlog::set_default_logger(std::move(logger));
 }

@@ -11,60 +11,60 @@ namespace {
 
 bool is_place(std::string_view part) { return part.starts_with('{') && part.ends_with('}'); }
 
-/// What stands in the places, or nothing if the path is another.
-std::optional<PathParameters> match(const std::vector<std::string>& pattern,
-                                    const std::vector<std::string>& path) {
-  if (pattern.size() != path.size()) return std::nullopt;
-  PathParameters parameters;
-  for (std::size_t i = 0; i < pattern.size(); ++i) {
-    if (is_place(pattern[i]) && !path[i].empty()) {
-      parameters.push_back(path[i]);
-    } else if (pattern[i] != path[i]) {
-      return std::nullopt;
-    }
+using Parts = std::vector<std::string>;
+
+bool matches(const Parts& pattern, const Parts& path) {
+  return std::ranges::equal(pattern, path, [](std::string_view wanted, std::string_view part) {
+    return wanted == part || (is_place(wanted) && !part.empty());
+  });
+}
+
+/// The parts of a path or a pattern between its slashes.
+Parts split(std::string_view path) {
+  Parts parts;
+  parts.reserve(8);
+  while (path.starts_with('/')) {
+    path.remove_prefix(1);
+    path.remove_prefix(parts.emplace_back(path.substr(0, path.find('/'))).size());
   }
-  return parameters;
+  return parts;
 }
 
 }  // namespace
 
 std::expected<std::vector<std::string>, HttpResponse> split_path(std::string_view path) {
-  std::vector<std::string> parts;
-  parts.reserve(static_cast<std::size_t>(std::ranges::count(path, '/')));
-  while (path.starts_with('/')) {
-    path.remove_prefix(1);
-    const std::size_t end = std::min(path.find('/'), path.size());
-    std::optional<std::string> part = percent_decoded(path.substr(0, end));
-    if (!part) return std::unexpected(problem(400, "The path contains an invalid percent-escape."));
-    parts.push_back(std::move(*part));
-    path.remove_prefix(end);
+  Parts parts = split(path);
+  if (!path.contains('%')) return parts;
+  for (std::string& part : parts) {
+    std::optional<std::string> decoded = percent_decoded(part);
+    if (!decoded) {
+      return std::unexpected(problem(400, "The path contains an invalid percent-escape."));
+    }
+    part = std::move(*decoded);
   }
   return parts;
 }
 
 void RouteTable::add(std::string_view method, std::string_view pattern) {
-  Route& route = routes_.emplace_back(Route{std::string(method), {}});
-  while (pattern.starts_with('/')) {
-    pattern.remove_prefix(1);
-    const std::size_t end = std::min(pattern.find('/'), pattern.size());
-    route.parts.emplace_back(pattern.substr(0, end));
-    pattern.remove_prefix(end);
-  }
+  routes_.push_back({std::string(method), split(pattern)});
 }
 
 std::expected<RouteTable::Found, HttpResponse> RouteTable::find(const HttpRequest& request) const {
   auto path = split_path(request.path);
   if (!path) return std::unexpected(std::move(path).error());
   for (std::size_t i = 0; i < routes_.size(); ++i) {
-    if (routes_[i].method != request.method) continue;
-    auto parameters = match(routes_[i].parts, *path);
-    if (!parameters) continue;
+    const Parts& pattern = routes_[i].parts;
+    if (!matches(pattern, *path) || routes_[i].method != request.method) continue;
     request.route = i;
-    return Found{i, std::move(*parameters)};
+    Found found{i, {}};
+    for (std::size_t k = 0; k < pattern.size(); ++k) {
+      if (is_place(pattern[k])) found.parameters.push_back(std::move((*path)[k]));
+    }
+    return found;
   }
   std::string methods;
   for (const Route& route : routes_) {
-    if (!match(route.parts, *path)) continue;
+    if (!matches(route.parts, *path)) continue;
     methods += (methods.empty() ? "" : ", ") + route.method;
     if (route.method == "GET") methods += ", HEAD";
   }

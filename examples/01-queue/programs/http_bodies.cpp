@@ -1,6 +1,7 @@
 #include "http_bodies.hpp"
 
 #include <chrono>
+#include <initializer_list>
 #include <utility>
 
 #include "api/request.hpp"
@@ -70,12 +71,12 @@ Read read_member(const JsonMember& member, Settings& settings) {
 }
 
 template <class Body>
-std::expected<Body, std::string> object_in(std::string_view value) {
-  const auto members = json_members(value);
-  if (!members) return std::unexpected("expected an object");
+std::expected<Body, std::string> object_in(JsonReader& reader) {
+  if (!reader.enter('{')) return std::unexpected("expected an object");
   Body body;
   std::vector<std::string_view> seen;  // all are known, so they are few
-  for (const JsonMember& member : *members) {
+  while (reader.next()) {
+    const JsonMember member{reader.name(), reader.value()};
     for (const std::string_view name : seen) {
       if (name == member.name) return std::unexpected(in_quotes(name) + " appears twice");
     }
@@ -86,18 +87,17 @@ std::expected<Body, std::string> object_in(std::string_view value) {
   return body;
 }
 
-std::expected<NewTask, std::string> task_in(std::string_view value) {
-  auto task = object_in<NewTask>(value);
+std::expected<NewTask, std::string> task_in(JsonReader& reader) {
+  auto task = object_in<NewTask>(reader);
   if (task && task->payload.empty()) return wrong("payload", "this field is missing");
   return task;
 }
 
-std::expected<std::vector<NewTask>, std::string> batch_in(std::string_view array) {
-  const auto elements = json_elements(array);
-  if (!elements) return wrong("tasks", "expected an array");
+std::expected<std::vector<NewTask>, std::string> batch_in(JsonReader& reader) {
+  if (!reader.enter('[')) return wrong("tasks", "expected an array");
   std::vector<NewTask> tasks;
-  for (const std::string_view element : *elements) {
-    auto task = task_in(element);
+  while (reader.next()) {
+    auto task = task_in(reader);
     if (!task) {
       return std::unexpected("tasks[" + std::to_string(tasks.size()) + "]: " + task.error());
     }
@@ -106,23 +106,30 @@ std::expected<std::vector<NewTask>, std::string> batch_in(std::string_view array
   return tasks;
 }
 
-bool is_batch(const std::vector<JsonMember>& members) {
-  return members.size() == 1 && members.front().name == "tasks";
+/// A body is a batch if "tasks" is its only member.
+std::expected<std::vector<NewTask>, std::string> task_or_batch_in(std::string_view value) {
+  JsonReader reader(value);
+  if (reader.enter('{') && reader.next() && reader.name() == "tasks") {
+    JsonReader at_batch = reader;
+    auto tasks = batch_in(reader);
+    if (!tasks) {  // the reader stopped inside the batch
+      at_batch.value();
+      reader = at_batch;
+    }
+    if (!reader.next()) return tasks;
+  }
+  reader = JsonReader(value);
+  auto task = task_in(reader);
+  if (!task) return std::unexpected(task.error());
+  return std::vector{std::move(*task)};
 }
 
 // ---- Answers ------------------------------------------------------------------------------------
 
 std::string quoted_id(TaskId task) { return in_quotes(text_of(task)); }
 
-std::string json_of(const LeasedTask& task) {
-  return net::ObjectText()
-      .text("id", text_of(task.task))
-      .text("lease", text_of(task.lease))
-      .number("attempt", task.attempt)
-      .number("max_attempts", task.max_attempts)
-      .json("expires_at_ms", ms_text(task.expires_at))
-      .json("payload", task.payload.view())
-      .take();
+void append(std::string& out, std::initializer_list<std::string_view> parts) {
+  for (const std::string_view part : parts) out += part;
 }
 
 std::string json_of(const RefusedAck& refused) {
@@ -147,21 +154,16 @@ constexpr auto json_of_each = [](const auto& item) { return json_of(item); };
 std::expected<std::vector<NewTask>, std::string> tasks_in(std::string_view body) {
   const auto value = json_value(body);
   if (!value) return std::unexpected(net::with_form(value.error(), task_form));
-  const auto members = json_members(*value);
-  if (members && is_batch(*members)) {
-    auto tasks = batch_in(members->front().value);
-    if (!tasks) return std::unexpected(net::with_form(tasks.error(), task_form));
-    return tasks;
-  }
-  auto task = task_in(*value);
-  if (!task) return std::unexpected(net::with_form(task.error(), task_form));
-  return std::vector{std::move(*task)};
+  auto tasks = task_or_batch_in(*value);
+  if (!tasks) return std::unexpected(net::with_form(tasks.error(), task_form));
+  return tasks;
 }
 
 std::expected<Settings, std::string> settings_in(std::string_view body) {
   const auto value = json_value(body);
   if (!value) return std::unexpected(net::with_form(value.error(), settings_form));
-  auto settings = object_in<Settings>(*value);
+  JsonReader reader(*value);
+  auto settings = object_in<Settings>(reader);
   if (!settings) return std::unexpected(net::with_form(settings.error(), settings_form));
   return settings;
 }
@@ -170,8 +172,19 @@ std::string json_of(const Enqueued& enqueued) {
   return net::ObjectText().json("ids", net::array_text(enqueued.tasks, quoted_id)).take();
 }
 
+/// The largest and most frequent response. Nothing in it needs escaping, so it is written in place.
 std::string json_of(const Leased& leased) {
-  return net::ObjectText().json("tasks", net::array_text(leased.tasks, json_of_each)).take();
+  std::string json = R"({"tasks":[)";
+  for (const LeasedTask& task : leased.tasks) {
+    if (json.back() == '}') json += ',';
+    append(json, {R"({"id":")", text_of(task.task), R"(","lease":")", text_of(task.lease)});
+    append(json, {R"(","attempt":)", std::to_string(task.attempt)});
+    append(json, {R"(,"max_attempts":)", std::to_string(task.max_attempts)});
+    append(json, {R"(,"expires_at_ms":)", ms_text(task.expires_at)});
+    append(json, {R"(,"payload":)", task.payload.view(), "}"});
+  }
+  json += "]}";
+  return json;
 }
 
 std::string json_of(const Acked& acked) {

@@ -52,6 +52,7 @@ class Scanner {
     }
   }
 
+ private:
   bool string() {
     if (!take('"')) return false;
     while (true) {
@@ -61,7 +62,6 @@ class Scanner {
     }
   }
 
- private:
   bool word(std::string_view wanted) {
     if (!text_.substr(at_).starts_with(wanted)) return false;
     at_ += wanted.size();
@@ -131,6 +131,14 @@ class Scanner {
 
 constexpr std::uint32_t any_depth = UINT32_MAX;  // for a text whose depth has been checked
 
+/// Removes `mark` and the spaces after it, if `text` starts with `mark`.
+bool skip(std::string_view& text, char mark) {
+  if (!text.starts_with(mark)) return false;
+  text.remove_prefix(1);
+  while (!text.empty() && is_space(text.front())) text.remove_prefix(1);
+  return true;
+}
+
 }  // namespace
 
 std::expected<std::string_view, std::string> json_value(std::string_view text,
@@ -151,41 +159,42 @@ std::expected<std::string_view, std::string> json_value(std::string_view text,
   return value;
 }
 
-std::optional<std::vector<JsonMember>> json_members(std::string_view value) {
-  Scanner scanner(value, any_depth);
-  if (!scanner.take('{')) return {};
-  std::vector<JsonMember> members;
+bool JsonReader::enter(char bracket) { return skip(rest_, bracket); }
+
+bool JsonReader::next() {
+  if (rest_.empty() || skip(rest_, '}') || skip(rest_, ']')) return false;
+  skip(rest_, ',');
+  return true;
+}
+
+std::string_view JsonReader::name() {
+  const std::string_view quoted = value();
+  skip(rest_, ':');
+  return quoted.size() < 2 ? quoted : quoted.substr(1, quoted.size() - 2);
+}
+
+std::string_view JsonReader::value() {
+  Scanner scanner(rest_, any_depth);
+  if (!scanner.value()) return rest_ = {};  // ends the caller's loop, if the text was not checked
+  const std::string_view value = scanner.from(0);
   scanner.space();
-  while (!scanner.take('}')) {
-    const std::size_t name = scanner.at();
-    if (!scanner.string()) return {};
-    const std::string_view quoted = scanner.from(name);
-    scanner.space();
-    if (!scanner.take(':')) return {};
-    scanner.space();
-    const std::size_t start = scanner.at();
-    if (!scanner.value()) return {};
-    members.push_back({quoted.substr(1, quoted.size() - 2), scanner.from(start)});
-    scanner.space();
-    scanner.take(',');
-    scanner.space();
-  }
+  rest_.remove_prefix(scanner.at());
+  return value;
+}
+
+std::optional<std::vector<JsonMember>> json_members(std::string_view value) {
+  JsonReader reader(value);
+  if (!reader.enter('{')) return {};
+  std::vector<JsonMember> members;
+  while (reader.next()) members.push_back({reader.name(), reader.value()});
   return members;
 }
 
 std::optional<std::vector<std::string_view>> json_elements(std::string_view value) {
-  Scanner scanner(value, any_depth);
-  if (!scanner.take('[')) return {};
+  JsonReader reader(value);
+  if (!reader.enter('[')) return {};
   std::vector<std::string_view> elements;
-  scanner.space();
-  while (!scanner.take(']')) {
-    const std::size_t start = scanner.at();
-    if (!scanner.value()) return {};
-    elements.push_back(scanner.from(start));
-    scanner.space();
-    scanner.take(',');
-    scanner.space();
-  }
+  while (reader.next()) elements.push_back(reader.value());
   return elements;
 }
 

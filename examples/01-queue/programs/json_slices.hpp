@@ -17,6 +17,24 @@ namespace queue {
 std::expected<std::string_view, std::string> json_value(std::string_view text,
                                                         std::uint32_t max_depth = 32);
 
+/// Reads a text that json_value() has accepted from front to back, without building anything.
+class JsonReader {
+ public:
+  explicit JsonReader(std::string_view value) : rest_(value) {}
+
+  /// Enters the next value if it starts with `bracket`, which is '{' or '['.
+  bool enter(char bracket);
+  /// Whether the current object or array has another member or element. If not, leaves it.
+  bool next();
+  /// The next member's name, as in JsonMember. Its value follows.
+  std::string_view name();
+  /// The next value as JSON text.
+  std::string_view value();
+
+ private:
+  std::string_view rest_;  // never starts with a space
+};
+
 struct JsonMember {
   std::string_view name;   // as it stands between the quotes, escapes and all
   std::string_view value;  // JSON text

@@ -126,6 +126,7 @@ TEST(QueueHttp, RefusesTasksThatItCannotRead) {
        {"{\"tasks\":[1]}", "tasks[0]: expected an object"},
        {"{\"tasks\":[{\"payload\":1},{}]}", R"(tasks[1]: \"payload\": this field is missing)"},
        {"{\"tasks\":[{\"payload\":1}],\"delay_ms\":1}", R"(unknown member \"tasks\")"},
+       {"{\"tasks\":[{\"a\":1},2] ,\"delay_ms\":1}", R"(unknown member \"tasks\")"},
        {"{\"tasks\":[{\"tasks\":[]}]}", R"(tasks[0]: unknown member \"tasks\")"}});
 }
 

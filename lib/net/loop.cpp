@@ -204,6 +204,7 @@ std::expected<void, std::string> Loop::Impl::run() {
     take_inputs();
     if (disk_) collect_from_disk();
     turn();
+    if (!disk_) turn();  // its writes are complete, so their responses need not wait for more input
     confirm_stops();
     hand_over();
     flush_log();
@@ -216,7 +217,8 @@ std::expected<void, std::string> Loop::Impl::run() {
 }
 
 /// Whether an event came. A fast sync and the requests that follow it come too soon for sleeping to
-/// pay off. A node with peers always sleeps, because they often need the same CPUs.
+/// pay off, and a write in memory is the fastest sync. A node with peers always sleeps, because
+/// they often need the same CPUs.
 bool Loop::Impl::poll_after_write() {
   if (options_.peers || sync_time_ > max_busy_wait) return false;
   return busy_wait_.until(std::max(wrote_at_, disk_busy_since_) + max_busy_wait,
@@ -231,7 +233,7 @@ void Loop::Impl::take_inputs() {
   const auto is_full = [&, limit = bytes() + turn_bytes] { return bytes() >= limit; };
   const bool waits = !has_something_to_do() && !web_sockets_.has_unwritten() && !poll_after_write();
   if (take_what_is_there(io_, waits, short_turn, is_full)) return;
-  const bool is_writing = now() < wrote_at_ + std::chrono::milliseconds(100);
+  const bool is_writing = disk_ && now() < wrote_at_ + std::chrono::milliseconds(100);
   const bool shares_work = is_writing || web_sockets_.size() > 0;
   if (!peers_.has_peers() || shares_work || is_due(driver_.next_timeout())) {
     take_what_is_there(io_, false, long_turn - short_turn, is_full);
@@ -272,8 +274,8 @@ void Loop::Impl::carry_out() {
 
 void Loop::Impl::write_to_disk() {
   metrics_.disk_writes += outbox_.writes.size();
+  if (!outbox_.writes.empty()) wrote_at_ = now();
   if (disk_) {
-    if (!outbox_.writes.empty()) wrote_at_ = now();
     if (writes_under_way_ == 0) disk_busy_since_ = wrote_at_;
     writes_under_way_ += outbox_.writes.size();
     for (const disk::RawWrite& write : outbox_.writes) unsynced_bytes_ += size_of(write);

@@ -229,7 +229,9 @@ bool Loop::Impl::poll_after_write() {
 /// one is better where its writes share a sync or its pushes a packet, and before a time-out, which
 /// an unread heartbeat may call off.
 void Loop::Impl::take_inputs() {
-  const auto bytes = [this] { return request_bytes_ + peers_.bytes_received(); };
+  const auto bytes = [this] {
+    return request_bytes_ + web_sockets_.bytes_received() + peers_.bytes_received();
+  };
   const auto is_full = [&, limit = bytes() + turn_bytes] { return bytes() >= limit; };
   const bool waits = !has_something_to_do() && !web_sockets_.has_unwritten() && !poll_after_write();
   if (take_what_is_there(io_, waits, short_turn, is_full)) return;

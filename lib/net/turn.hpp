@@ -22,7 +22,7 @@ inline constexpr std::chrono::milliseconds sweep_interval(100);
 inline constexpr std::uint32_t short_turn = 32;
 inline constexpr std::uint32_t long_turn = 1'024;
 
-/// How many bytes of requests and peer messages end a turn. Nothing is sent until a turn has copied
+/// How many bytes of requests and messages end a turn. Nothing is sent until a turn has copied
 /// all of its input for the disk and the peers, so a larger one would delay heartbeats.
 inline constexpr std::uint64_t turn_bytes = 1 << 20;
 

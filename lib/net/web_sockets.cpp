@@ -147,6 +147,7 @@ void WebSocket::on_read(Error error) {
 
 void WebSocket::on_message(std::string_view message) {
   ++all_.metrics_.web_socket_received;
+  all_.bytes_received_ += message.size();
   if (echoes_) return send(frame_of(stream_.got_text() ? Opening::text : Opening::binary, message));
   if (stream_.got_text()) return all_.driver_.on_text(id_, message);
   close(websocket::close_code::unknown_data, "Only text messages are supported.");

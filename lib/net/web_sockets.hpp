@@ -51,6 +51,8 @@ class WebSockets {
   /// Reads on after takes_texts() was false.
   void resume();
   std::size_t size() const { return sockets_.size(); }
+  /// Of all messages so far.
+  std::uint64_t bytes_received() const { return bytes_received_; }
   /// How many have a send buffer above the high mark.
   std::size_t slow() const;
 
@@ -73,7 +75,8 @@ class WebSockets {
   std::function<bool()> takes_texts_;
   std::unordered_map<std::uint64_t, std::shared_ptr<WebSocket>> sockets_;  // by session ID
   std::deque<std::shared_ptr<WebSocket>> dirty_;  // with something to write, the oldest first
-  bool has_long_queue_ = false;                   // so the next flush() leaves nothing
+  std::uint64_t bytes_received_ = 0;
+  bool has_long_queue_ = false;  // so the next flush() leaves nothing
 };
 
 }  // namespace net

@@ -22,9 +22,9 @@ namespace {
 
 constexpr std::uint32_t max_header_bytes = 200;
 constexpr std::uint32_t max_body_bytes = 32;  // also of a WebSocket message
-/// Mostly read buffers of 16 KiB, and a response to /metrics.
-constexpr std::size_t max_held_bytes = 96 << 10;
-constexpr std::size_t repeated_bytes = 128 << 10;
+/// Read buffers of 16 KiB, and the inputs and responses of one turn's 1,024 events.
+constexpr std::size_t max_held_bytes = 512 << 10;
+constexpr std::size_t repeated_bytes = 1 << 20;
 constexpr std::size_t max_fragments = 12;
 
 /// Turns every command into an echo, so that the core keeps no state.

@@ -203,7 +203,8 @@ const drawDiagrams = (() => {
   }
 
   async function start() {
-    const isLoaded = (await load({ src: OWN_COPY })) || ((await lacksOwnCopy()) && (await loadPublicCopy()));
+    const src = `${OWN_COPY}?v=${PUBLIC_COPY.integrity}`; // after an upgrade, the cached copy must not be used
+    const isLoaded = (await load({ src })) || ((await lacksOwnCopy()) && (await loadPublicCopy()));
     if (!isLoaded) return showWords();
     await document.fonts.ready;
     phone.addEventListener('change', draw);

@@ -1,7 +1,7 @@
 // Makes the figures interactive once web/ has been built. Until then, and on the print page, they are stills.
 /// <reference path="building.js" />
+/// <reference path="version.js" />
 (async () => {
-  const bundle = new URL('../web/figures.js', /** @type {HTMLScriptElement} */ (document.currentScript).src);
   if (!document.querySelector('lab-figure') || /^file:|\/print\.html$/.test(location.protocol + location.pathname))
     return;
   document.addEventListener('lab-caption', (event) => {
@@ -9,5 +9,7 @@
     if (/** @type {CustomEvent} */ (event).detail.isMissing) building.wait(figure, ['web:figures']);
     else building.finish(figure);
   });
-  if ((await fetch(bundle, { method: 'HEAD' })).ok) await import(bundle.href);
+  const verify = () => siteVersion.verify(['figures.js']);
+  const { ok } = await fetch(`${course.root}web/figures.js`, { method: 'HEAD', cache: 'no-cache' }).finally(verify);
+  if (ok) await import(siteVersion.urlOf('figures.js')).finally(verify);
 })();

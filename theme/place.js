@@ -22,30 +22,38 @@ const place = (() => {
     headings().findLast((one) => one.getBoundingClientRect().top < innerHeight * (one.matches(':target') ? 1 : 0.5));
   const isSaved = () => Boolean(course.load(KEY));
   const forget = () => course.save(KEY, '');
+  /** @type {(section: string, exercise: string) => boolean} */
+  const isUnsolved = (section, exercise) =>
+    !progress.listed(progress.KEYS.done).has(progress.nameOf(section)) &&
+    !progress.listed(progress.KEYS.solved).has(exercise);
 
   /**
-   * The saved place or, if its page is finished, the next unfinished page of the route or the course.
+   * The saved place or, if its page is finished, the next unfinished page of the route or the course. An exercise that
+   * the reader has edited holds the place on a finished page too, until it is solved.
    * @param {Page[]} [route]
    * @returns {Page & {href: string} | undefined}
    */
   function next(route = []) {
     const done = progress.listed(progress.KEYS.done);
-    const [saved, heading] = (course.load(KEY) ?? '').split('#');
+    const [saved, heading, edited] = (course.load(KEY) ?? '').split('#');
     /** @type {<T extends Page>(list: T[]) => T[]} */
     const unfinished = (list) => {
       const index = list.findIndex(({ name }) => name === saved);
       return [...list.slice(Math.max(index, 0)), ...list].filter(({ name }) => !done.has(name));
     };
-    const [first] = unfinished(pages);
+    const isHeld = edited && isUnsolved(`${saved}#${heading}`, edited);
+    const first = isHeld ? pages.find(({ name }) => name === saved) : unfinished(pages)[0];
     if (heading && first?.name === saved) return { ...first, href: `${course.root}${saved}#${heading}` };
     const page = unfinished(route)[0] ?? unfinished(pages).find(isOnMap);
     return page && { ...page, href: course.root + page.name };
   }
 
-  /** @param {Element | undefined} heading */
-  function save(heading) {
-    const isFinished = progress.listed(progress.KEYS.done).has(progress.page);
-    if (heading && !isFinished) course.save(KEY, `${progress.page}#${heading.id}`);
+  /** @type {(heading: Element | undefined, edited?: string) => void} */
+  function save(heading, edited) {
+    if (!heading) return;
+    const here = `${progress.page}#${heading.id}`;
+    if (!progress.listed(progress.KEYS.done).has(progress.page)) course.save(KEY, here);
+    else if (edited && isUnsolved(here, edited)) course.save(KEY, `${here}#${edited}`);
   }
 
   /** @param {Page[]} [route] */
@@ -61,14 +69,15 @@ const place = (() => {
       if (!section?.matches('h1')) timer = window.setTimeout(() => document.hidden || save(section), delay);
     });
     /** @param {Event} event */
-    function onWork({ target }) {
-      const widget = target instanceof Element && target.closest(WORK);
+    function onWork(event) {
+      const widget = event.target instanceof Element && event.target.closest(WORK);
       if (!widget) return;
       clearTimeout(timer);
       delay = READING_ELSEWHERE_MS;
-      save(headings().findLast((one) => one.compareDocumentPosition(widget) & Node.DOCUMENT_POSITION_FOLLOWING));
+      const above = headings().filter((one) => one.compareDocumentPosition(widget) & Node.DOCUMENT_POSITION_FOLLOWING);
+      save(above.at(-1), event instanceof CustomEvent ? progress.idOf(widget, event.detail.step) : undefined);
     }
-    for (const type of ['click', 'keydown', 'input']) addEventListener(type, onWork, true);
+    for (const type of ['click', 'keydown', 'input', 'lab-edit']) addEventListener(type, onWork, true);
   }
 
   return { next, track, isSaved, forget, headingInView };

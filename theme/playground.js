@@ -1,6 +1,7 @@
 // Starts each <lab-playground>, <lab-exercise> and <lab-history> when it nears the screen. Their code is in web/, which
 // may still be missing while ./lab up builds it.
 /// <reference path="building.js" />
+/// <reference path="version.js" />
 // biome-ignore lint/correctness/noUnusedVariables: print.js uses it
 const startWidget = (() => {
   const RETRY_MS = 2000;
@@ -11,26 +12,30 @@ const startWidget = (() => {
     'lab-exercise': ['playground', 'editor'],
     'lab-history': ['history'],
   };
-  const folder = new URL('../web/', /** @type {HTMLScriptElement} */ (document.currentScript).src);
   /** @type {Map<string, Promise<unknown>>} */
   const loaded = new Map();
   /** @type {Map<Element, Promise<void>>} */
   const started = new Map();
 
   /** @param {string} bundle */
+  const filesOf = (bundle) => [`${bundle}.js`, `${bundle}.css`];
+
+  /** @param {string} bundle */
   async function isBuilt(bundle) {
-    const files = ['js', 'css'].map((type) => fetch(new URL(`${bundle}.${type}`, folder), { method: 'HEAD' }));
-    return (await Promise.all(files)).every(({ status }) => status !== 404);
+    const urls = filesOf(bundle).map((name) => `${course.root}web/${name}`);
+    const requests = urls.map((url) => fetch(url, { method: 'HEAD', cache: 'no-cache' }));
+    const responses = await Promise.all(requests).finally(() => siteVersion.verify(filesOf(bundle)));
+    return responses.every(({ status }) => status !== 404);
   }
 
   /** @param {string} bundle */
   function load(bundle) {
+    const [script, href] = filesOf(bundle).map(siteVersion.urlOf);
     const styled = new Promise((onload, reject) => {
-      const href = new URL(`${bundle}.css`, folder).href;
       const onerror = () => reject(new Error(`${bundle}.css could not be loaded.`));
       document.head.append(Object.assign(document.createElement('link'), { rel: 'stylesheet', href, onload, onerror }));
     });
-    return Promise.all([styled, import(new URL(`${bundle}.js`, folder).href)]);
+    return Promise.all([styled, import(script)]).finally(() => siteVersion.verify(filesOf(bundle)));
   }
 
   /**

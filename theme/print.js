@@ -14,7 +14,7 @@
   const undo = [];
 
   async function loadTasks() {
-    const response = await fetch(`${course.root}web/tasks.json`).catch(() => undefined);
+    const response = await fetch(`${course.root}web/tasks.json`, { cache: 'no-cache' }).catch(() => undefined);
     if (response?.ok) tasks = await response.json();
   }
 

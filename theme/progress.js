@@ -117,5 +117,5 @@ const progress = (() => {
   show();
   addEventListener('pageshow', show); // by now the sidebar has the headings of this page, too
   addEventListener('storage', show); // another tab of the book
-  return { KEYS, page, nameOf, listed, partOf, show, finish, canFinish };
+  return { KEYS, page, nameOf, idOf, listed, partOf, show, finish, canFinish };
 })();

@@ -14,24 +14,45 @@ addEventListener('load', () => {
   }
 });
 
-// mdBook scrolls to the top to open the search. Closing it returns to the text, unless the reader has scrolled on.
+// mdBook scrolls to the top to open the search. Closing it returns to the text, unless the reader has scrolled on. The
+// position is kept in sessionStorage, because the reader may open a result and come back.
 (() => {
   const search = document.getElementById('mdbook-search-wrapper');
   if (!search) return;
-  let goBack = () => {};
+  const KEY = `lab-before-search/${location.pathname}`;
+  let position = ''; // in case storage is blocked
+
+  function remember() {
+    const heading = place.headingInView(); // diagrams above it may be drawn meanwhile
+    position = JSON.stringify([heading?.id, heading?.getBoundingClientRect().top]);
+    try {
+      sessionStorage.setItem(KEY, position);
+    } catch {
+      // Then the position lasts as long as the page.
+    }
+  }
+
+  function goBack() {
+    const [id, top] = JSON.parse(position || sessionStorage.getItem(KEY) || '[]');
+    const heading = document.getElementById(id);
+    if (heading) scrollBy(0, heading.getBoundingClientRect().top - top);
+    document.dispatchEvent(new Event('scroll')); // for mdBook's menu bar, as in layout.js
+  }
+
   /** @param {Event} event */
   function beforeInput(event) {
     if (search?.checkVisibility()) {
       if (search.getBoundingClientRect().bottom > 0) requestAnimationFrame(() => search.checkVisibility() || goBack());
       return;
     }
-    if (event instanceof KeyboardEvent && !['s', '/'].includes(event.key)) return; // only these open the search
-    const heading = place.headingInView(); // diagrams above it may be drawn meanwhile
-    const top = heading?.getBoundingClientRect().top ?? 0;
-    goBack = () => {
-      scrollBy(0, (heading?.getBoundingClientRect().top ?? 0) - top);
-      document.dispatchEvent(new Event('scroll')); // for mdBook's menu bar, as in layout.js
-    };
+    const isToggle = event.target instanceof Element && event.target.closest('#mdbook-search-toggle') !== null;
+    if (isToggle || (event instanceof KeyboardEvent && ['s', '/'].includes(event.key))) remember();
   }
   for (const type of ['click', 'keydown']) addEventListener(type, beforeInput, true);
+  // Back can close the search too. A listener of ours would run after mdBook's handler.
+  const followUrl = window.onpopstate;
+  window.onpopstate = (event) => {
+    beforeInput(event);
+    followUrl?.call(window, event);
+  };
 })();

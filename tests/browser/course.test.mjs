@@ -185,13 +185,39 @@ test('"Continue" returns to the work, also on a route, until its page is finishe
   assert.match(await continued(), new RegExp(`^${first}#.`));
 });
 
-test('closing the search returns to the same position', async (context) => {
+test('"Continue" returns to an exercise edited on a finished page, until it is done', TIMEOUT, async (context) => {
+  const chapter = 'fundamentals/01-what-is-ds.html';
+  const page = await front(context, { 'course-done': JSON.stringify([chapter]) });
+  page.setDefaultTimeout(120_000);
+  await page.goto(site.root + chapter);
+  await page.locator('lab-exercise').evaluate((editor) => editor.scrollIntoView());
+  await page.getByRole('textbox', { name: 'queue.ts' }).press('Enter');
+  await page.goto(site.root);
+  await page.getByRole('link', { name: 'Continue: What is' }).click();
+  assert.match(page.url(), /#exercise-/);
+  await page.locator('.mark').getByText('I have done this exercise').first().click();
+  await page.goto(site.root);
+  assert.equal(await page.locator('.start a').innerText(), 'Continue: Message passing');
+});
+
+test('closing the search returns to the same position, also after Back', TIMEOUT, async (context) => {
   const page = await front(context);
   await page.goto(`${site.root}consensus/02-raft-overview.html#summary`);
-  await page.keyboard.press('s');
-  await page.waitForFunction(() => scrollY === 0);
-  await page.keyboard.press('Escape');
-  await page.waitForFunction(() => Math.abs(document.getElementById('summary').getBoundingClientRect().top) < 900);
+  page.setDefaultTimeout(120_000);
+  const close = () => page.keyboard.press('Escape');
+  const visitResult = async () => {
+    await page.locator('#mdbook-searchresults a[href*="07-quorum"]').first().click();
+    await page.waitForURL(/07-quorum/);
+    await page.goBack();
+    await close();
+  };
+  for (const leave of [close, () => page.goBack(), visitResult]) {
+    await page.keyboard.press('s');
+    await page.waitForFunction(() => scrollY === 0);
+    await page.locator('#mdbook-searchbar').pressSequentially('quorums');
+    await leave();
+    await page.waitForFunction(() => Math.abs(document.getElementById('summary').getBoundingClientRect().top) < 900);
+  }
 });
 
 test('an export opens in another browser, whose own progress and code are kept', async (context) => {

@@ -178,6 +178,48 @@ test('typed work survives a reload, downloads, and returns after a reset', TIMEO
   assert.equal(await downloaded(), typed);
 });
 
+test('Tab completes, Ctrl+S confirms, and edits in another tab leave the cursor alone', TIMEOUT, async (context) => {
+  const page = await inChromium(context);
+  const { host } = await openEditor(site, tabOf(page), 'hand-out', 'python');
+  const editor = page.locator(host);
+  const saved = () => page.evaluate(() => localStorage.getItem('course-answer/hand-out/queue.py'));
+  await editor.locator('.cm-line:visible', { hasText: 'def on_lease' }).click();
+  await page.keyboard.press('End');
+  await page.keyboard.type('\nself.on_le');
+  await editor.getByRole('option', { name: 'on_lease' }).waitFor();
+  await page.waitForTimeout(500); // CodeMirror accepts no completion in the moment after the list opens
+  await page.keyboard.press('Tab');
+  assert.match(await saved(), /self\.on_lease/);
+  await page.keyboard.press('Control+s');
+  await editor.getByText(/^Saved\./).waitFor();
+
+  const other = await page.context().newPage();
+  await other.goto(`${site.root}toc.html`);
+  const surrounded = `# first\n${await saved()}# last\n`;
+  await other.evaluate((text) => localStorage.setItem('course-answer/hand-out/queue.py', text), surrounded);
+  await editor.getByText('Your work is saved').waitFor();
+  await page.keyboard.type('!');
+  assert.equal(await saved(), surrounded.replace('self.on_lease', '$&!'));
+});
+
+test("the book's stubs keep their indentation when they are pasted at a new line", TIMEOUT, async (context) => {
+  const page = await inChromium(context);
+  await page.context().grantPermissions(['clipboard-write']);
+  const code = page.locator((await openEditor(site, tabOf(page), 'hand-out', 'python')).host).getByRole('textbox');
+  const stubs = [...readFileSync('exercises/raft/stubs.txt', 'utf8').matchAll(/ANCHOR: (\S+)\n(.*?)\nANCHOR_END/gs)];
+  assert.notEqual(stubs.length, 0);
+  for (const [, name, stub] of stubs) {
+    for (const copied of name.startsWith('py') ? [stub, stub.trimStart()] : [stub]) {
+      await page.evaluate((text) => navigator.clipboard.writeText(text), copied);
+      await code.press('Control+a');
+      await page.keyboard.insertText('class Node:\n    def last(self):\n        work()');
+      for (const key of ['Escape', 'Enter', 'Control+v']) await page.keyboard.press(key);
+      const saved = await page.evaluate(() => localStorage.getItem('course-answer/hand-out/queue.py'));
+      assert.equal(saved.split('work()\n')[1], stub);
+    }
+  }
+});
+
 test('with storage blocked, the editor says so and asks before the page closes', TIMEOUT, async (context) => {
   const page = await inChromium(context);
   const { host } = await openEditor(site, tabOf(page), 'hand-out', 'typescript');

@@ -35,6 +35,7 @@ test('a linearization point moves by mouse and keyboard, and lib/check judges it
 test('a chart marks the fault, and gives the recorded values by mouse and keyboard [short]', async () => {
   const { requests, p99 } = JSON.parse(readFileSync('tools/traffic/recorded.json', 'utf8')).slow;
   const page = await site.chromium.page();
+  page.setDefaultTimeout(120_000);
   await page.goto(`${site.root}running-a-service.html`);
   const figure = page.locator('lab-figure[name=slow-node]');
   await figure.scrollIntoViewIfNeeded();

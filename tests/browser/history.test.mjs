@@ -61,7 +61,8 @@ test('a dropped history is checked and drawn without leaving the browser [short]
 
   const uploads = [];
   page.context().on('request', (request) => {
-    if (request.method() !== 'GET' || /\?|bold/.test(request.url())) uploads.push(request.url());
+    const url = request.url().replace(/\.js\?v=[0-9a-f]{12}$/, '.js'); // a script's hash is the only query allowed
+    if (request.method() !== 'GET' || /\?|bold/.test(url)) uploads.push(url);
   });
   const read = (value) =>
     `{"process": 0, "type": "invoke", "f": "read"}\n{"process": 0, "type": "ok", "f": "read", "value": ${value}}\n`;

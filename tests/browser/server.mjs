@@ -14,14 +14,15 @@ const TYPES = {
   '.woff2': 'font/woff2',
 };
 
-/** `extra` maps a path such as "/broken.html" to the HTML to answer with. */
-export async function serve(folder, extra = {}) {
+/** `extra` maps a path such as "/broken.html" to the HTML to answer with. `headers` are sent with every file. */
+export async function serve(folder, extra = {}, headers = {}) {
   const server = http.createServer(async (request, response) => {
     const { pathname } = new URL(request.url, 'http://local');
     const wanted = decodeURIComponent(pathname.endsWith('/') ? `${pathname}index.html` : pathname);
     try {
       const body = extra[wanted] ?? (await readFile(path.join(folder, path.normalize(wanted))));
       response.writeHead(200, {
+        ...headers,
         'content-type': TYPES[path.extname(wanted)] ?? 'application/octet-stream',
       });
       response.end(body);

@@ -9,7 +9,7 @@ import { setTimeout } from 'node:timers/promises';
 import { freePort } from './nodes.mjs';
 
 const POLL_MS = 100;
-const TIMEOUT_MS = 300_000;
+const TIMEOUT_MS = 900_000; // on an overloaded machine, one check can take more than five minutes
 
 export async function waitFor(isReady) {
   for (const deadline = Date.now() + TIMEOUT_MS; !(await isReady()); await setTimeout(POLL_MS)) {

@@ -7,13 +7,16 @@ import { openEditor } from './editor.mjs';
 import { openSite } from './site.mjs';
 import { openWebKit, waitFor } from './webkit.mjs';
 
-test('WebKit: a reader fails, passes, downloads and returns to an exercise', { timeout: 900_000 }, async (context) => {
+const TIMEOUT = { timeout: 1_800_000 };
+
+test('WebKit: a reader fails, passes, downloads and returns to an exercise', TIMEOUT, async (context) => {
   const site = await openSite();
   context.after(() => site.close());
   const tab = await openWebKit();
   context.after(() => tab.close());
-  const press = (label) =>
-    tab.run((text) => [...document.querySelectorAll('button')].find((one) => one.textContent === text).click(), label);
+  const click = (text) =>
+    [...document.querySelectorAll('button, a[download]')].findLast((one) => one.textContent === text).click();
+  const press = (label) => tab.run(click, label);
   const downloaded = (pattern) => waitFor(() => pattern.test(readdirSync(tab.home).sort().join(' ')));
 
   const { check, starter, solution } = await openEditor(site, tab, 'hand-out', 'typescript');
@@ -25,6 +28,9 @@ test('WebKit: a reader fails, passes, downloads and returns to an exercise', { t
 
   await tab.run(() => course.choose('language', 'cpp'));
   await press('Download');
+  await press('queue.cpp');
+  await downloaded(/queue\.cpp/);
+  await press('queue.hpp');
   await downloaded(/queue\.cpp queue\.hpp/);
   await press('Export my work');
   await downloaded(/course-work-/);

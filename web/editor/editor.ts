@@ -1,5 +1,5 @@
 // One exercise: its language and step, the workspace, the hints, and the buttons that run the answer.
-import { type Core, NotBuilt, NotDownloaded, Stalled } from "../engine/index.ts";
+import { type Core, isUpdate, NotBuilt, NotDownloaded, Stalled } from "../engine/index.ts";
 import { drawExplanation } from "../playground/explained.ts";
 import type { Playground } from "../playground/index.ts";
 import { CompileError, coreOf, executorOf, hasCompiler, prepare, prepareFor } from "./answer.ts";
@@ -10,7 +10,7 @@ import { fullWindowButton, revealResults, setBeside } from "./full_window.ts";
 import { ignoredFields, rejectedByNode, typeErrors, waitingLines } from "./mistakes.ts";
 import { inWordsOf, recordingOf } from "./replay.ts";
 import { Report } from "./report.ts";
-import { MAY_EXPIRE } from "./storage.ts";
+import { MAY_EXPIRE, saveAll } from "./storage.ts";
 import { Workspace } from "./workspace.ts";
 
 const IS_APPLE = /Mac|iPhone|iPad/.test(navigator.platform);
@@ -25,7 +25,6 @@ const UNSAVED = "This browser cannot save your work. Download it before you leav
 const EXPIRY = "This browser may delete your work after seven days away. Before a break, save a copy: ";
 const NOT_CHECKED = "Your code was not checked, and it is unchanged.";
 const PLUMBING = /^(driver|calls)\./; // support files that a reader has no use for
-const DOWNLOAD_GAP_MS = 500; // WebKit drops a download that starts together with another
 const WORKERS = Math.min(navigator.hardwareConcurrency, 4); // each has its own interpreter
 
 /** The book's choices: see theme/settings.js. */
@@ -124,6 +123,7 @@ export class Editor {
       this.#side,
       fullWindowButton(frame),
     );
+    frame.addEventListener("keydown", (event) => this.#confirmSave(event), { capture: true });
     this.#results.append(this.#report.element);
     frame.append(header, this.#code, tools, this.#versions, this.#note, this.#hints, this.#results);
     if (MAY_EXPIRE) this.#note.before(expiryWarning());
@@ -156,7 +156,8 @@ export class Editor {
   get #workspace(): Workspace {
     const listener = {
       onCheck: () => this.#runCheck(),
-      onEdit: (isSaved: boolean) => {
+      onEdit: (isSaved: boolean, isOwn: boolean) => {
+        if (isOwn) this.#tellTheme("lab-edit", this.#task);
         this.#showNote(isSaved ? "" : UNSAVED);
         this.#report.withdrawPass();
         prepareFor(this.#task);
@@ -191,6 +192,19 @@ export class Editor {
     const text = urgent || `Your work is saved in this browser. ${ABOUT[this.#task.language]} ${KEYS}`;
     if (this.#note.textContent !== text) this.#note.textContent = text;
     this.#note.classList.toggle("ex-urgent", urgent !== "");
+  }
+
+  #tellTheme(type: "lab-edit" | "lab-solved", { step }: Task): void {
+    this.#host.dispatchEvent(new CustomEvent(type, { detail: { step: step.step }, bubbles: true }));
+  }
+
+  /** Every edit is saved anyway, but the browser would offer to save the page. */
+  #confirmSave(event: KeyboardEvent): void {
+    const isLatin = /^\p{ASCII}+$/u.test(event.key); // in other layouts, the key's position counts
+    const isS = isLatin ? event.key.toLowerCase() === "s" : event.code === "KeyS";
+    if (!isS || !(event.ctrlKey || event.metaKey) || event.altKey || event.shiftKey) return;
+    event.preventDefault();
+    this.#showNote(saveAll() ? "Saved. Every edit is saved in this browser as you type." : UNSAVED);
   }
 
   #nextHint(): void {
@@ -238,10 +252,10 @@ export class Editor {
   #download(): void {
     const { exercise, language } = this.#task;
     const files = this.#workspace.files;
-    for (const [index, [name, text]] of Object.entries(files).entries()) {
+    const links = Object.entries(files).map(([name, text]) => {
       const href = `data:application/octet-stream,${encodeURIComponent(text.toWellFormed())}`;
-      setTimeout(() => element("a", { download: name, href }).click(), index * DOWNLOAD_GAP_MS);
-    }
+      return element("a", { download: name, href, className: "ex-link" }, name);
+    });
     const start = exercise.name.startsWith(SANDBOX)
       ? `new ${exercise.name} --workload ${exercise.system}`
       : `exercise start ${exercise.name}`;
@@ -249,6 +263,13 @@ export class Editor {
       `To continue on your machine, run ./lab ${start} --in ${language}, ` +
         `then move ${Object.keys(files).join(" and ")} into my/${exercise.name}/.`,
     );
+    // A browser may drop all but one of the downloads that a click starts, so each file needs its own click.
+    if (links.length > 1) {
+      this.#note.prepend("Download each file:", ...links.flatMap((link, index) => [index ? ", " : " ", link]), ". ");
+      links[0].focus();
+    } else {
+      links[0].click();
+    }
   }
 
   #setRunning(running: AbortController | undefined): void {
@@ -294,6 +315,10 @@ export class Editor {
     } catch (error) {
       if (this.#running !== running) return;
       if (running.signal.aborted) return this.#report.setStatus("idle", "Canceled.");
+      if (isUpdate(error)) {
+        this.#clearResults(); // the check may have shown a failure before it needed another file
+        return this.#report.setStatus("idle", error.message);
+      }
       if (error instanceof NotBuilt || error instanceof Stalled) return this.#report.setStatus("idle", error.message);
       if (error instanceof NotDownloaded) return this.#report.setStatus("idle", `${NOT_CHECKED} ${error.message}`);
       const details = error instanceof Error ? error.message : String(error);
@@ -440,7 +465,7 @@ export class Editor {
       setBeside(this.#side, false);
       revealResults(this.#results);
       this.#workspace.keep(files);
-      this.#host.dispatchEvent(new CustomEvent("lab-solved", { detail: { step: task.step.step }, bubbles: true }));
+      this.#tellTheme("lab-solved", task);
     });
   }
 }

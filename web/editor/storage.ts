@@ -34,6 +34,11 @@ export function save(key: string, text: string): boolean {
   return !unsaved.has(key);
 }
 
+/** Tries again to store what `save` could not. Returns whether all work is now stored. */
+export function saveAll(): boolean {
+  return [...unsaved].map(([key, text]) => save(key, text)).every(Boolean);
+}
+
 export function watch(key: string, onChange: () => void): void {
   changes.addEventListener(key, onChange);
 }

@@ -1,5 +1,6 @@
 // The files of one program, each in a CodeMirror editor.
-import { indentWithTab, isolateHistory } from "@codemirror/commands";
+import { acceptCompletion } from "@codemirror/autocomplete";
+import { indentWithTab } from "@codemirror/commands";
 import { cpp } from "@codemirror/lang-cpp";
 import { javascript } from "@codemirror/lang-javascript";
 import { python } from "@codemirror/lang-python";
@@ -11,6 +12,7 @@ import { basicSetup } from "codemirror";
 import type { Files } from "../engine/command.ts";
 import type { Problem } from "./assist/assistant.ts";
 import { assistance, assistantOf } from "./assist/index.ts";
+import { pasteAtOwnIndentation, replaceText } from "./changes.ts";
 import { button, element } from "./dom.ts";
 import type { Step } from "./exercise.ts";
 import { origin, pinText, positionOf, showOrigin } from "./origin.ts";
@@ -53,21 +55,14 @@ export interface Backup {
 
 interface Listener {
   onCheck(): void;
-  onEdit(isSaved: boolean): void;
+  /** `isOwn` is false if the edit was made in another editor of the same file. */
+  onEdit(isSaved: boolean, isOwn: boolean): void;
 }
 
 /** Only edited files are saved, and a queue.cpp from 0.4.0 defines digest(), which its header must then declare. */
 function withDigest(starter: string, savedQueue: string | null): string {
   if (!savedQueue?.includes("Queue::digest(")) return starter;
   return starter.replace("\n private:", "  std::uint64_t digest() const;\n$&");
-}
-
-function replaceText(view: EditorView, text: string): void {
-  if (view.state.doc.toString() === text) return;
-  view.dispatch({
-    changes: { from: 0, to: view.state.doc.length, insert: text },
-    annotations: isolateHistory.of("full"),
-  });
 }
 
 /** Results take their room from the editor, which must not hide the line that the reader is working on. */
@@ -97,7 +92,8 @@ export class Workspace {
       listener.onCheck();
       return true;
     };
-    const shared = [keymap.of([{ key: "Mod-Enter", run: check }, indentWithTab]), COMMON];
+    const keys = [{ key: "Mod-Enter", run: check }, { key: "Tab", run: acceptCompletion }, indentWithTab];
+    const shared = [keymap.of(keys), COMMON];
     this.#readOnly = [shared, EditorState.readOnly.of(true)];
     for (const [name, starter] of Object.entries(project.starter)) {
       const key = this.#keyOf(name);
@@ -109,11 +105,11 @@ export class Workspace {
         });
         const isOwn = load(key) !== state.doc.toString(); // otherwise it follows another editor
         if (isOwn && deleted > LARGE_DELETION) this.#backUp(name, startState.doc.toString());
-        listener.onEdit(!isOwn || save(key, state.doc.toString()));
+        listener.onEdit(!isOwn || save(key, state.doc.toString()), isOwn);
       });
       const assisted = assistance(name, () => this.#allFiles);
       const text = () => load(key) ?? withDigest(starter, load(this.#keyOf("queue.cpp")));
-      const view = this.#add(name, name, text(), [shared, saving, assisted]);
+      const view = this.#add(name, name, text(), [shared, saving, assisted, pasteAtOwnIndentation]);
       keepCursorInView(view);
       watch(key, () => replaceText(view, text()));
       if (name === "queue.hpp") watch(this.#keyOf("queue.cpp"), () => replaceText(view, text()));

@@ -5,7 +5,7 @@ import type { Run } from "./events.ts";
 import { type CallOptions, Remote } from "./remote.ts";
 import { type RunRequest, replay } from "./replay.ts";
 
-export { NotBuilt, NotDownloaded } from "./assets.ts";
+export { isUpdate, NotBuilt, NotDownloaded } from "./assets.ts";
 export type { Core } from "./command.ts";
 export { type Data, type Event, type Finding, type Message, parseRun, type Run } from "./events.ts";
 export { Stalled } from "./remote.ts";

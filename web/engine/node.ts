@@ -3,6 +3,7 @@ import { readFile } from "node:fs/promises";
 import { cached } from "./assets.ts";
 import type { Command, Output, Script } from "./command.ts";
 import type { Run } from "./events.ts";
+import { PYODIDE } from "./pyodide_folder.ts";
 import { python } from "./python.ts";
 import { type RunRequest, replay } from "./replay.ts";
 import { typescript } from "./typescript.ts";
@@ -14,7 +15,7 @@ const load = cached(async (name) => WebAssembly.compile(await readFile(new URL(`
 
 export async function spawnerOf(script: Script): Promise<Spawn> {
   if (script.language === "typescript") return typescript(script);
-  return python(script, new URL("pyodide/", SITE), await readFile(new URL("python_host.py", import.meta.url), "utf8"));
+  return python(script, new URL(PYODIDE, SITE), await readFile(new URL("python_host.py", import.meta.url), "utf8"));
 }
 
 export async function execute(command: Command): Promise<Output> {

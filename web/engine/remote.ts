@@ -1,5 +1,5 @@
 // Calls a function in a Worker, one request at a time, and replaces the Worker if it hangs.
-import { assetUrl, NotBuilt, NotDownloaded } from "./assets.ts";
+import { NotBuilt, NotDownloaded, startWorker, unverified, verify } from "./assets.ts";
 
 type Reply<Result> = { alive: true } | { result: Result } | { error: string; name: string };
 
@@ -36,7 +36,8 @@ export class Remote<Request, Result> {
 
   async #send(request: Request, { signal, timeoutSeconds = 30 }: CallOptions): Promise<Result> {
     signal?.throwIfAborted();
-    this.#worker ??= new Worker(assetUrl(this.#script), { type: "module" });
+    const downloads = this.#worker ? [] : [this.#script];
+    this.#worker ??= startWorker(this.#script);
     const worker = this.#worker;
     const { promise, resolve, reject } = Promise.withResolvers<Result>();
     const terminate = (reason: unknown) => {
@@ -54,7 +55,9 @@ export class Remote<Request, Result> {
     const abort = () => terminate(signal?.reason);
     signal?.addEventListener("abort", abort);
     worker.onerror = (event) => terminate(event.message ? new Error(event.message) : new NotDownloaded());
-    worker.onmessage = ({ data }: MessageEvent<Reply<Result>>) => {
+    worker.onmessage = ({ data }: MessageEvent<Reply<Result> & { downloads: string[] }>) => {
+      downloads.push(...data.downloads);
+      if ("error" in data) downloads.push(this.#script); // a chunk that it imports may be gone
       if ("alive" in data) silentSeconds = 0;
       else if ("result" in data) resolve(data.result);
       else if (data.name === "NotBuilt") reject(new NotBuilt(data.error));
@@ -62,16 +65,22 @@ export class Remote<Request, Result> {
       else terminate(data.name === "NotDownloaded" ? new NotDownloaded() : new Error(data.error));
     };
     worker.postMessage(request);
-    return promise.finally(() => {
+    return promise.finally(async () => {
       clearInterval(watchdog);
       signal?.removeEventListener("abort", abort);
+      if (downloads.length === 0) return;
+      // With a file of another version, neither a result nor an error means anything.
+      await verify(downloads).catch((error) => {
+        terminate(error);
+        throw error;
+      });
     });
   }
 }
 
 /** The Worker's side. The handler's first call to `alive` starts the timeout. */
 export function serve<Request, Result>(handle: (request: Request, alive: () => void) => Promise<Result>): void {
-  const reply = (message: Reply<Result>) => postMessage(message);
+  const reply = (message: Reply<Result>) => postMessage({ ...message, downloads: unverified.splice(0) });
   self.onmessage = async ({ data }: MessageEvent<Request>) => {
     let due = 0;
     const alive = () => {

@@ -1,6 +1,7 @@
 // Executes commands off the page's thread. An interpreter is downloaded when a script first needs it.
-import { assetUrl, cached, downloaded, fetchAsset } from "./assets.ts";
+import { assetUrl, cached, downloaded, fetchAsset, notBuilt } from "./assets.ts";
 import type { Command, Output, Script } from "./command.ts";
+import { PYODIDE } from "./pyodide_folder.ts";
 import { serve } from "./remote.ts";
 import { runWasi, type Spawn } from "./wasi.ts";
 
@@ -9,7 +10,8 @@ const load = cached(async (name) => WebAssembly.compile(await (await fetchAsset(
 const loadHost = cached(async (name) => {
   const host = await (await fetchAsset(name)).text();
   // Pyodide would wait forever.
-  const { ok, headers } = await downloaded(fetch(assetUrl("pyodide/pyodide.asm.wasm"), { method: "HEAD" }));
+  const { ok, status, headers } = await downloaded(fetch(assetUrl(`${PYODIDE}pyodide.asm.wasm`), { method: "HEAD" }));
+  if (status === 404) throw notBuilt("Python");
   if (ok && headers.get("content-type") !== "application/wasm") {
     throw new Error("Python cannot start, because this site's server does not send .wasm files as application/wasm.");
   }
@@ -19,7 +21,7 @@ const loadHost = cached(async (name) => {
 async function spawnerOf(script: Script): Promise<Spawn> {
   if (script.language === "typescript") return (await downloaded(import("./typescript.ts"))).typescript(script);
   const host = await loadHost("python_host.py");
-  return (await downloaded(import("./python.ts"))).python(script, assetUrl("pyodide/"), host);
+  return (await downloaded(import("./python.ts"))).python(script, assetUrl(PYODIDE), host);
 }
 
 let last: { key: string; spawn: Spawn } | undefined;

@@ -2,9 +2,10 @@
 // Each link inside the tag becomes the button of an example.
 import "./history.css";
 import { button, element } from "../editor/dom.ts";
-import { assetUrl, fetchAsset, NotBuilt } from "../engine/assets.ts";
+import { fetchAsset, NotBuilt, startWorker, verify } from "../engine/assets.ts";
 import type { Job, Result, Update } from "./worker.ts";
 
+const WORKER = "history-worker.js";
 const LARGEST_MIB = 64;
 const MODELS = ["register", "cas", "kv", "lock"];
 const LEVELS = ["read-uncommitted", "read-committed", "snapshot-isolation", "serializable", "strict-serializable"];
@@ -118,7 +119,9 @@ class LabHistory extends HTMLElement {
     const initial = args[0] === "--model" ? this.#initial.value.trim() : "";
     const input = new Blob([`${file.name.replaceAll("\n", " ")}\n${initial}\n`, file]);
     const bytes = await input.arrayBuffer().catch(() => undefined);
+    const update = await verify([WORKER]).catch((error: Error) => error);
     if (signal.aborted) return;
+    if (update) return this.#reject(update.message);
     if (!bytes) return this.#reject(`${file.name} cannot be read. If it is a file that has changed, choose it again.`);
 
     const about = `${file.name}, checked with ${args.join(" ")}${initial && ` --initial ${initial}`}`;
@@ -127,7 +130,7 @@ class LabHistory extends HTMLElement {
       () => seconds.replaceChildren(`${Math.round((performance.now() - began) / 1000)} s`),
       1000,
     );
-    const worker = new Worker(assetUrl("history-worker.js"), { type: "module" });
+    const worker = startWorker(WORKER);
     signal.onabort = () => {
       clearInterval(timer);
       worker.terminate();

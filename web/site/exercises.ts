@@ -1,13 +1,14 @@
 // What the editor downloads: each exercise's description and checks, Pyodide, and clang with its inputs.
 import { execFileSync } from "node:child_process";
-import { existsSync, globSync, readFileSync, realpathSync, statSync } from "node:fs";
+import { existsSync, globSync, readFileSync, realpathSync, rmSync, statSync } from "node:fs";
 import { basename, dirname, relative, resolve } from "node:path";
 import { gzipSync } from "node:zlib";
 import { pack } from "../editor/archive.ts";
 import { type CppBuild, type Exercise, SANDBOX } from "../editor/exercise.ts";
 import type { Core, Files } from "../engine/command.ts";
+import { PYODIDE } from "../engine/pyodide_folder.ts";
 import { BUILD, make } from "./modules.ts";
-import { publish, publishFrom } from "./publish.ts";
+import { publish, publishFrom, SITE } from "./publish.ts";
 
 type Exported = Omit<Exercise, "cpp"> & {
   tests: string | null;
@@ -49,14 +50,17 @@ function publishSysroot(): void {
 }
 
 export function publishLanguages(): void {
+  for (const folder of globSync(`${SITE}/pyodide*`)) {
+    if (basename(folder) !== basename(PYODIDE)) rmSync(folder, { recursive: true });
+  }
   publish("python_host.py", readFileSync("web/engine/python_host.py"));
   for (const path of globSync("web/node_modules/pyodide/*{.mjs,.wasm,-lock.json}")) {
     // Some servers, such as nginx, do not serve .mjs as JavaScript.
     const isScript = path.endsWith(".mjs");
     const content = isScript ? readFileSync(path, "utf8").replaceAll(".asm.mjs", ".asm.js") : readFileSync(path);
-    publish(`pyodide/${basename(path).replace(".mjs", ".js")}`, content);
+    publish(`${PYODIDE}${basename(path).replace(".mjs", ".js")}`, content);
   }
-  publishFrom("pyodide/python_stdlib.zip", ["web/node_modules/pyodide/python_stdlib.zip", "web/site/stdlib.ts"], () =>
+  publishFrom(`${PYODIDE}python_stdlib.zip`, ["web/node_modules/pyodide/python_stdlib.zip", "web/site/stdlib.ts"], () =>
     execFileSync(process.execPath, ["web/site/stdlib.ts"], { maxBuffer: 1 << 28 }),
   );
   for (const path of globSync("web/node_modules/@yowasp/clang/gen/llvm*")) {

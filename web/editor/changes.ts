@@ -1,0 +1,47 @@
+// Edits that do not come from typing: a paste, and a file's new text from another tab, a reset or a backup.
+import { isolateHistory } from "@codemirror/commands";
+import type { Text } from "@codemirror/state";
+import { EditorView } from "@codemirror/view";
+
+/** The same column of the nearest line that has the same text, or else of the line with the same number. */
+function samePlace(before: Text, after: Text, position: number): number {
+  const { number, from, text } = before.lineAt(position);
+  const equal = after.toJSON().flatMap((one, index) => (one === text ? [index + 1] : []));
+  const [nearest = Math.min(number, after.lines)] = equal.sort((a, b) => Math.abs(a - number) - Math.abs(b - number));
+  const line = after.line(nearest);
+  return Math.min(line.from + position - from, line.to);
+}
+
+/** Changes only the range that differs, so that the cursor and the scroll position stay. */
+export function replaceText(view: EditorView, text: string): void {
+  const { doc, selection } = view.state;
+  const replacement = view.state.toText(text); // with normalized line ends
+  const [before, after] = [doc.toString(), replacement.toString()];
+  if (before === after) return;
+  let [from, to, end] = [0, before.length, after.length];
+  while (before[from] === after[from]) from++;
+  while (to > from && end > from && before[to - 1] === after[end - 1]) [to, end] = [to - 1, end - 1];
+  const { head } = selection.main;
+  view.dispatch({
+    changes: { from, to, insert: after.slice(from, end) },
+    selection: from < head && head < to ? { anchor: samePlace(doc, replacement, head) } : undefined,
+    annotations: isolateHistory.of("full"),
+  });
+}
+
+/** Pasted code that has its own indentation replaces the indentation that Enter gave the new line. */
+export const pasteAtOwnIndentation = EditorView.domEventHandlers({
+  paste({ clipboardData }, view) {
+    const text = clipboardData?.getData("text/plain") ?? "";
+    const { main, ranges } = view.state.selection;
+    const { from } = view.state.doc.lineAt(main.from);
+    // A selection that began at Python's "def" lacks the first line's indentation: one level less than the body's.
+    const missing = text.match(/^def .*?:\r?\n( *) {4}\S/s)?.[1];
+    const hasIndentation = missing !== undefined || /^( {2}|\t)/.test(text);
+    if (!hasIndentation || ranges.length > 1 || view.state.sliceDoc(from, main.from).trim() !== "") return false;
+    const insert = view.state.toText((missing ?? "") + text);
+    const [changes, selection] = [{ from, to: main.to, insert }, { anchor: from + insert.length }];
+    view.dispatch({ changes, selection, userEvent: "input.paste", scrollIntoView: true });
+    return true;
+  },
+});

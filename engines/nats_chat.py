@@ -241,7 +241,7 @@ def main() -> None:
     routes = [
         web.get("/chat", chat),
         web.get("/rooms/{room:[^/]+}/messages", messages),
-        file_route("/", PAGE / "client.html"),
+        *(file_route(path, PROGRAMS.parent / "client.html") for path in ("/", "/client.html")),
         *(file_route(f"/{file.name}", file) for file in PAGE.iterdir()),
         *(file_route(f"/page/{file.name}", file) for kind in ("css", "js") for file in PAGE_PARTS.glob(f"*.{kind}")),
         file_route("/asyncapi.yaml", PROGRAMS / "asyncapi.yaml"),

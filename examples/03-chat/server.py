@@ -382,7 +382,7 @@ def answer_to(target: str) -> bytes:
     """The page to talk in, which the servers in C++ have, too."""
     found = re.fullmatch(r"/(page/)?([a-z_]+\.(css|js))", target)
     folder = HERE.parents[1] / "lib/page" if found and found[1] else HERE / "programs/page"
-    file = folder / (found[2] if found else "client.html")
+    file = folder / found[2] if found else HERE / "client.html"
     if (found or target == "/") and file.is_file():
         return response(200, file.read_bytes(), TYPES[file.suffix])
     return problem(404, "No such path. The WebSocket is at /chat.")

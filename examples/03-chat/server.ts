@@ -540,7 +540,7 @@ class Server {
 function pageFile(path: string): Reply {
   const found = /^\/(page\/)?([a-z_]+\.(?:css|js))$/.exec(path);
   const folder = found?.[1] ? "../../lib/page/" : "programs/page/";
-  const file = fileURLToPath(new URL(folder + (found?.[2] ?? "client.html"), import.meta.url));
+  const file = fileURLToPath(new URL(found ? folder + found[2] : "client.html", import.meta.url));
   if (!(found || path === "/") || !fs.existsSync(file)) return problem(404, "No such path. The WebSocket is at /chat.");
   const headers = { "Content-Type": `${TYPES.get(extname(file))}; charset=utf-8` };
   return { status: 200, headers, body: fs.readFileSync(file, "utf8") };

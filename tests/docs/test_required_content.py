@@ -1,4 +1,4 @@
-"""Each of the ten sessions' main ideas has its Mermaid diagram, and each system has its troubleshooting section."""
+"""Each of the ten sessions' main ideas has its diagram, and each system has its troubleshooting section."""
 
 import unittest
 from pathlib import Path
@@ -11,7 +11,6 @@ DIAGRAMS = [
     ("fundamentals/02-message-passing.md", "sequenceDiagram", "asynchronous"),
     ("fundamentals/02-message-passing.md", "sequenceDiagram", "one-way"),
     ("data-store/01-data-partitioning.md", "flowchart", "by hash and by range"),
-    ("data-store/02-cap-theorem.md", "flowchart", "CAP triangle"),
     ("data-store/04-replication.md", "sequenceDiagram", "A write reaches"),
     ("data-store/05-leader-election.md", "stateDiagram", "roles"),
     ("data-store/07-quorum.md", "flowchart", "majorities"),
@@ -32,6 +31,10 @@ class RequiredContent(unittest.TestCase):
                 blocks = (BOOK / page).read_text(encoding="utf-8").split("\n```mermaid\n")[1:]
                 headers = "\n".join(" ".join(block.splitlines()[:2]) for block in blocks)
                 self.assertRegex(headers, f"{kind}.* accTitle:.* {title}")
+
+    def test_the_cap_triangle_is_a_drawing(self):
+        page = (BOOK / "data-store/02-cap-theorem.md").read_text(encoding="utf-8")
+        self.assertIn("{{#include cap-triangle.svg}}", page)
 
     def test_troubleshooting_covers_each_system(self):
         lines = (BOOK / "reference/troubleshooting.md").read_text(encoding="utf-8").splitlines()

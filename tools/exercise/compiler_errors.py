@@ -8,6 +8,8 @@ from pathlib import Path
 from stages import ROOT
 
 ERROR = r"\b(fatal )?error: |undefined reference"
+# g++ 16 prints a note as a bullet, with its place on the next line.
+NESTED_NOTE = re.compile(r"^ +[•*] (.*)\n +(\S.*:\d+:\d+):$", re.MULTILINE)
 SHOWN_NOTES = 3
 NO_LINE = ("The error is in code that follows or uses yours. Look for a missing } or ; at the end of your file, and\n"
            "for a class or function of the starter that was renamed or removed.")
@@ -15,7 +17,7 @@ NO_LINE = ("The error is in code that follows or uses yours. Look for a missing 
 
 def first_error(output: str, files: Sequence[Path] = ()) -> str:
     """`files` are the reader's. The error comes first, unless a line of theirs instantiated its template."""
-    lines = output.splitlines()
+    lines = NESTED_NOTE.sub(r"\2: note: \1", output).splitlines()
     at = next((at for at, line in enumerate(lines) if re.search(ERROR, line)), None)
     if at is None:
         return "\n".join(lines[-10:])

@@ -64,6 +64,11 @@ class Words(TestCase):
                          (led + header).replace("../../", "").strip())
         self.assertEqual(build.first_error(header), header.strip())
 
+    def test_the_nested_notes_of_gcc_16_name_the_readers_line(self):
+        output = Path(__file__).with_name("gcc-16-error.txt").read_text()
+        self.assertRegex(build.first_error(output, [Path("my/relay/node.cpp")]),
+                         r"my/relay/node.cpp:60:8: note: candidate 1: .*\n +60 \|   void on_message")
+
     def test_a_linkers_error_is_one(self):
         words = "[2/2] Linking\nqueue.cpp:(.text+0x1): undefined reference to `f()'\ncollect2: ld\n"
         self.assertEqual(build.first_error(words),

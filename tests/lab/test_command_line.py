@@ -4,7 +4,6 @@ import re
 
 from labtest import ROOT, LabTest
 
-HELP = (ROOT / "tools/setup/help.txt").read_text().replace("{systems}", "queue, store, chat, consensus")
 COMMANDS = [
     "up",
     "status",
@@ -40,13 +39,22 @@ COMMANDS = [
 
 
 class CommandLine(LabTest):
-    def test_lab_alone_shows_what_there_is(self):
-        for arguments in [(), ("--help",), ("-h",)]:
-            self.assertEqual(self.lab_ok(*arguments), HELP)
+    def test_lab_alone_fits_one_screen_and_has_the_commands_of_sessions_1_to_10(self):
+        overview = self.lab_ok()
+        for flag in ("--help", "-h", "help"):
+            self.assertEqual(self.lab_ok(flag), overview)
+        self.assertLess(len(overview.splitlines()), 24)
+        self.assertLessEqual(max(map(len, overview.splitlines())), 80)
+        self.assertIn("./lab help all", overview)
+        sessions = re.findall(r"(?m)^session (?:\d|10) (.*)", (ROOT / "tools/book/sessions.txt").read_text())
+        text = "".join((ROOT / "src" / page).read_text() for page in " ".join(sessions).split())
+        for command in set(re.findall(r"\./lab ([a-z]+)", text)):
+            self.assertRegex(overview, rf"(?m)(^  |; ){command}\b")
 
-    def test_the_overview_names_every_command(self):
+    def test_help_all_names_every_command(self):
+        everything = self.lab_ok("help", "all")
         for command in COMMANDS + ["doctor"]:
-            self.assertRegex(HELP, rf"(?m)(^  |; ){command}\b")
+            self.assertRegex(everything, rf"(?m)(^  |; ){command}\b")
 
     def test_every_command_explains_itself(self):
         for command in COMMANDS:

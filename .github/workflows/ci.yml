@@ -127,7 +127,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        runner: [ubuntu-24.04, ubuntu-24.04-arm]
+        runner: [ubuntu-24.04, ubuntu-24.04-arm, ubuntu-26.04]
         way: [native]
         include:
           - runner: ubuntu-24.04-arm # what a Mac builds: Debian's compilers on ARM, where warnings are errors

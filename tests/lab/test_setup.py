@@ -271,3 +271,19 @@ class Asking(Machine):
         self.lab("up")
         self.assertIn("python3-venv", self.installs()[0])
         self.assertNotIn("cmake", self.installs()[0])
+
+    def offer_all_but(self, pattern):
+        self.stub("apt-cache", f'printf "%s\\n" "${{@:2}}" | grep -Ev -e "{pattern}" | sed "s/$/:\\n  Candidate: 99/"')
+
+    def test_the_playgrounds_get_one_version_of_llvm(self):
+        self.stub("dpkg-query", 'echo "ii |clang-21|99"')
+        for missing, version in [("nothing", "19"), ("-19", "21")]:
+            self.offer_all_but(missing)
+            asked = self.lab("up").stderr
+            self.assertIn(f"clang-{version}", asked)
+            self.assertEqual(set(re.findall(r"(?m)^  \S+-(19|21)\b", asked)), {version})
+
+    def test_up_says_when_it_leaves_the_playgrounds_out(self):
+        self.assertNotIn("will lack its playgrounds", self.lab("up").stderr)
+        self.offer_all_but("-19|-21")
+        self.assertIn("will lack its playgrounds", self.lab("up").stderr)

@@ -26,6 +26,8 @@ load_installed() {
   installed=$(printf '\n'
     dpkg-query -W -f='${db:Status-Abbrev}|${Package}|${Version}\n' $(printf '%s\n' "$1" | names_in) 2>/dev/null |
       sed -n 's/^ii *|\([^|]*\)|/\1 /p')
+  # The set `web` needs one version of LLVM throughout, so a clang 21 that was installed for other work does not count.
+  case $installed in *libclang-rt-21-dev-wasm32*) ;; *) installed=$(sed '/^[^ ]*-21[ -]/d' <<<"$installed") ;; esac
 }
 
 # Fills $candidates in the same form, for each package of packages.txt that apt can install. It asks for all of them at

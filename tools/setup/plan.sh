@@ -16,13 +16,22 @@ find_root() {
   as_root=()
   [ "$(id -u)" -eq 0 ] && return 0
   as_root=(sudo)
-  if at_terminal; then sudo -v; else sudo -n true 2>/dev/null; fi
+  # `sudo -v` comes second, because it asks for a password unless all of the user's rules say NOPASSWD.
+  sudo -n true 2>/dev/null || { at_terminal && sudo -v; } || return 1
+  [ -n "${http_proxy:-}${https_proxy:-}" ] || return 0
+  # By name, because a proxy's address can contain a password, and other users can read a command line.
+  local keep_proxy=--preserve-env=http_proxy,https_proxy,no_proxy
+  if sudo -n "$keep_proxy" true 2>/dev/null; then
+    as_root+=("$keep_proxy")
+  else
+    say "sudo does not pass on http_proxy and https_proxy here, so apt uses only its own proxy settings."
+  fi
 }
 
 show_plan() { # show_plan ROWS PACKAGES: what, how large, and why
   local names why size
   # shellcheck disable=SC2086  # a list of names
-  size=$(LC_ALL=C apt-get install --assume-no --no-install-recommends $2 2>/dev/null |
+  size=$(LC_ALL=C apt-get install --assume-no -o Debug::NoLocking=1 --no-install-recommends $2 2>/dev/null |
     sed -n -e 's/^Need to get \(.*\) of archives.*/\1 to download/p' \
       -e 's/^After this operation, \(.*\) of additional.*/\1 on disk/p' |
     tr '\n' ',' | sed 's/,$//; s/,/, /')

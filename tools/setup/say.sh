@@ -20,11 +20,14 @@ ask() { # ask QUESTION: yes unless the answer begins with n; no terminal means y
   case $answer in [nN]*) return 1 ;; *) return 0 ;; esac
 }
 
+# A tool that cannot reach a proxy may print its address, as in http://user:password@proxy.
+hide_passwords() { LC_ALL=C sed 's|\(://[^/:@ ]*\):[^ ]*@|\1:***@|g'; }
+
 # The beginning of a log's last line with text, without colors or a character that is cut in two.
 # Of Ninja's lines, which name what is done, only how far it is.
 last_words() { # last_words LOG
   tail -n 5 "$1" 2>/dev/null | LC_ALL=C sed $'s/\033\\[[0-9;?]*[A-Za-z]//g' | LC_ALL=C tr -d '\r\033' |
-    LC_ALL=C grep -a '[^ ]' | tail -n 1 |
+    LC_ALL=C grep -a '[^ ]' | tail -n 1 | hide_passwords |
     LC_ALL=C sed 's/^\[\([0-9]*\)\/\([0-9]*\)\].*/\1 of \2/' | cut -b 1-60 |
     LC_ALL=C sed $'s/[\xc0-\xff][\x80-\xbf]*$//'
 }
@@ -50,13 +53,15 @@ stop_ticker() {
 # step TEXT COMMAND...: runs it with its output in .lab/log/setup.log; says how long it took. When
 # it fails, shows the end of its output and returns its exit status.
 step() {
-  local text=$1 start=$SECONDS log=$LAB_HOME/log/setup-step.log status=0
+  local text=$1 start=$SECONDS log=$LAB_HOME/log/setup-step.log status=0 output
   shift
   : >"$log"
   ticker "$text" "$log" &
   ticker_pid=$!
   "$@" >"$log" 2>&1 </dev/null || status=$?
   stop_ticker
+  output=$(tr -d '\0' <"$log" | hide_passwords)
+  printf '%s\n' "$output" >"$log"
   { printf '== %s: %s\n' "$text" "$*"; cat "$log"; } >>"$LAB_HOME/log/setup.log"
   if [ "$status" -ne 0 ]; then
     say "  $text: failed after $((SECONDS - start)) s. Its last output:"

@@ -42,6 +42,10 @@ set_up() { # set_up COMMAND ARGUMENTS...
   fi
   lock_setup
   if [ "$way" = conda ] || has_toolchain; then ensure_toolchain $sets; fi
+  if [ "$1 $way" = 'up apt' ] && wants_book "$@" && ! apt_has web; then
+    say "This release has no packages for compiling to WebAssembly, so the book will lack its playgrounds and editors."
+    say "With Docker, this command builds them: ./lab book build --container"
+  fi
   plan_packages $(system_sets $sets)
   case " $sets" in
     *' book '*)

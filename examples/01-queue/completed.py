@@ -8,7 +8,7 @@ import sys
 import time
 from contextlib import closing
 
-from client import address
+from client import address, answer_in
 
 
 def completed(server: str, queue: str) -> int:
@@ -16,7 +16,8 @@ def completed(server: str, queue: str) -> int:
         connection.request("GET", f"/queues/{queue}")
         answer = connection.getresponse()
         if answer.status != 200:
-            raise ValueError(f"HTTP Error {answer.status}: {answer.reason}")
+            detail = answer_in(answer.status, answer.read()).get("detail", answer.reason)
+            sys.exit(f"the queue {queue} at {server} cannot be asked: HTTP Error {answer.status}: {detail}")
         return json.load(answer)["completed"]
 
 

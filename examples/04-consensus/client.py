@@ -34,6 +34,10 @@ class SessionExpired(NotDone):
     """The session was evicted, or the cluster was reset."""
 
 
+class NoSessions(NotDone):
+    """The cluster does not implement sessions, so it cannot make a write happen exactly once."""
+
+
 class Unknown(Exception):
     """The write may or may not take effect."""
 
@@ -131,6 +135,8 @@ class Cluster:
             if not temporary or (in_doubt and "Raft-Session" not in headers) or remaining <= 0:
                 if in_doubt:
                     raise Unknown(response.detail)
+                if path == "/sessions" and json_object(response.body).get("reason") == "invalid":
+                    raise NoSessions(response.detail)
                 raise SessionExpired(response.detail) if response.status == 410 else NotDone(response.detail)
             if response.detail not in reported:
                 reported.add(response.detail)
@@ -191,7 +197,12 @@ def main() -> int:
             sys.stdout.buffer.write(value or b"")
             return 0 if value is not None else 1
         write = cluster.put if flags.command == "put" else cluster.append
-        version = write(flags.key, flags.value.encode(errors="surrogateescape"), not flags.no_session)
+        value = flags.value.encode(errors="surrogateescape")
+        try:
+            version = write(flags.key, value, not flags.no_session)
+        except NoSessions:
+            print("note: this cluster has no sessions; continuing as with --no-session", file=sys.stderr)
+            version = write(flags.key, value, False)
         print("version", version.strip('"'))
         return 0
     except NotDone as error:

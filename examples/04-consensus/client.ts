@@ -20,6 +20,7 @@ type Request = { method: string; path: string; body?: string; headers?: Record<s
 
 class NotDone extends Error {} // nothing was changed, and nothing will be
 class SessionExpired extends NotDone {} // the session was evicted, or the cluster was reset
+class NoSessions extends NotDone {} // the cluster cannot make a write happen exactly once
 class Unknown extends Error {} // the write may or may not take effect
 
 function pathOf(key: string): string {
@@ -35,7 +36,7 @@ function msUntil(retryAfter: string): number {
 }
 
 // Empty if the body is something else, such as a proxy's error page.
-function jsonObject(body: Uint8Array): { outcome?: Outcome; detail?: string; session?: number } {
+function jsonObject(body: Uint8Array): { outcome?: Outcome; detail?: string; reason?: string; session?: number } {
   try {
     return JSON.parse(new TextDecoder().decode(body)) ?? {};
   } catch {
@@ -102,6 +103,7 @@ class Cluster {
       const remainingMs = deadline - performance.now();
       if (!temporary || (inDoubt && !request.headers?.["Raft-Session"]) || remainingMs <= 0) {
         if (inDoubt) throw new Unknown(detail);
+        if (request.path === "/sessions" && jsonObject(reply.body).reason === "invalid") throw new NoSessions(detail);
         throw status === 410 ? new SessionExpired(detail) : new NotDone(detail);
       }
       if (!reported.has(detail)) console.error(`retrying: ${detail}`);
@@ -172,7 +174,11 @@ async function main(): Promise<number> {
     return found === undefined ? 1 : 0;
   }
   const [method, path] = command === "put" ? ["PUT", pathOf(key)] : ["POST", `${pathOf(key)}/append`];
-  const version = await cluster.write(method, path, value, !flags["no-session"]);
+  const version = await cluster.write(method, path, value, !flags["no-session"]).catch((error: unknown) => {
+    if (!(error instanceof NoSessions)) throw error;
+    console.error("note: this cluster has no sessions; continuing as with --no-session");
+    return cluster.write(method, path, value, false);
+  });
   console.log("version", version.replaceAll('"', ""));
   return 0;
 }

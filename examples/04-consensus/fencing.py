@@ -6,14 +6,22 @@ The lock is a key in a running cluster (./lab up consensus -d); the gallery live
 """
 
 import argparse
+import json
 import time
 from contextlib import closing
 from dataclasses import dataclass
 from http import HTTPStatus
-from http.client import HTTPConnection, HTTPException
+from http.client import HTTPConnection, HTTPException, HTTPResponse
 
 LEASE_S = 1
 TIMEOUT_S = 10
+
+
+def detail_of(response: HTTPResponse) -> str:
+    try:
+        return str(json.load(response)["detail"]).rstrip(".")
+    except (ValueError, KeyError, TypeError):
+        return response.reason
 
 
 def request(server: str, method: str, body: str, headers: dict[str, str]) -> str | None:
@@ -24,7 +32,7 @@ def request(server: str, method: str, body: str, headers: dict[str, str]) -> str
         if response.status in (HTTPStatus.NOT_FOUND, HTTPStatus.PRECONDITION_FAILED):
             return None
         if response.status not in (HTTPStatus.OK, HTTPStatus.NO_CONTENT):
-            raise HTTPException(f"{response.status} {response.reason}")
+            raise HTTPException(f"{response.status} {detail_of(response)}")
         return response.getheader("ETag")
 
 

@@ -69,7 +69,7 @@ class InPython(ClusterTest):
         for path, headers in (("/sessions", {}), ("/kv/a/append", {"Raft-Session": "1", "Raft-Sequence": "1"})):
             status, _, body = node.ask("POST", path, None, headers)
             self.assertEqual(status, 400)
-            self.assertIn(b"it has no sessions", body)
+            self.assertIn(b"This core does not implement sessions", body)
 
     def test_a_session_survives_a_snapshot_in_chunks_and_a_restart(self):
         copy_support(self.folder)

@@ -175,12 +175,16 @@ void Client::on_ended(const core::Now& now, const Outstanding& outstanding, cons
   const Acked* acked = answer ? std::get_if<Acked>(&*answer) : nullptr;
   const std::map<TaskId, Ending> endings =
       acked != nullptr ? endings_of(*acked) : std::map<TaskId, Ending>();
+  // The stages and the small hosts lack AckMany. They changed nothing, and accept single acks.
+  const bool is_batch_rejected =
+      ended.tasks.size() > 1 && answer == Result(Refused{Refusal::bad_request});
+  if (is_batch_rejected) config_.max_acks = 1;
   std::vector<Finish> unknown;
   for (const Finish& finish : ended.tasks) {
     const auto named = endings.find(finish.task);
     if (named != endings.end()) {
       tell_finished(finish, named->second, ready);
-    } else if (!answer || acked != nullptr) {
+    } else if (!answer || acked != nullptr || is_batch_rejected) {
       unknown.push_back(finish);
     } else if (std::holds_alternative<Done>(*answer)) {
       tell_finished(finish, finish.succeeded ? Ending::completed : Ending::returned, ready);

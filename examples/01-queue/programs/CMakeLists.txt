@@ -17,7 +17,7 @@ lab_library(queue_story SOURCES story.cpp LINKS queue_core)
 lab_program(queue_stdio SOURCES queue_stdio.cpp LINKS queue_core queue_lines)
 
 # The broker when its core may be any: built once for all of them, and without the shipped one.
-add_library(queue_any_broker STATIC any_broker.cpp)
+add_library(queue_any_broker STATIC any_api.cpp any_broker.cpp)
 target_compile_options(queue_any_broker PRIVATE ${LAB_WARNINGS})
 target_link_libraries(queue_any_broker PUBLIC queue_http queue_any)
 lab_program(queue_broker SOURCES broker.cpp http_metrics.cpp LINKS queue_core queue_story queue_any_broker queue_child)

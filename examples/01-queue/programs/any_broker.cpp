@@ -1,11 +1,9 @@
 #include "any_broker.hpp"
 
-#include "http.hpp"
+#include "any_api.hpp"
 #include "messages_wire.hpp"
 #include "net/program.hpp"
-#include "system.hpp"
 #include "system/start_limit.hpp"
-#include "watch.hpp"
 
 namespace queue {
 
@@ -34,7 +32,7 @@ void add_broker_flags(flags::Flags& flags, net::NodeOptions& options, Config& co
 }
 
 int run_any_broker(const Config& config, const net::NodeOptions& options) {
-  return sys::run_with_start_limit<Watched<AnyQueue>, reject_enqueue>(config, options, Api());
+  return sys::run_with_start_limit<PartialQueue, reject_enqueue>(config, options, AnyApi(config));
 }
 
 }  // namespace queue

@@ -262,10 +262,20 @@ TEST(Worker, AsksAgainAboutAcksThatTheAnswerDoesNotName) {
   EXPECT_EQ(std::get<Ack>(only_call(again).command), (Ack{"mail", holding(other)}));
 }
 
+TEST(Worker, AcksOneByOneIfTheBrokerLacksAckMany) {
+  Program worker = working_on({task, other});
+  const auto sent = reconnect_after(worker, {done, other_done});
+  EXPECT_TRUE(worker.answer(only_call(sent).request, Refused{Refusal::bad_request}).empty());
+  const auto again = worker.wait_for_timer();
+  ASSERT_EQ(again.calls.size(), 2U);
+  EXPECT_EQ(std::get<Ack>(again.calls[0].command), (Ack{"mail", holding(task)}));
+  EXPECT_EQ(std::get<Ack>(again.calls[1].command), (Ack{"mail", holding(other)}));
+}
+
 TEST(Worker, LosesAllTasksWhoseAcksAreRefusedTogether) {
   Program worker = working_on({task, other});
   const auto sent = reconnect_after(worker, {done, other_done});
-  const auto told = worker.answer(only_call(sent).request, Refused{Refusal::bad_request});
+  const auto told = worker.answer(only_call(sent).request, Refused{Refusal::no_such_queue});
   ASSERT_EQ(told.outcomes.size(), 2U);
   EXPECT_EQ(std::get<Finished>(told.outcomes[0]).ending, Ending::lost);
   EXPECT_EQ(std::get<Finished>(told.outcomes[1]).ending, Ending::lost);

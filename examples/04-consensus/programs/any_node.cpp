@@ -20,17 +20,12 @@ net::HttpResponse invalid(std::string_view detail) {
   return api::not_done(400, wire::name_of(Refusal::invalid), detail);
 }
 
-net::HttpResponse unsupported(const FrontEnd& node) {
-  return invalid(
-      std::string("A node started with --core or --mine only reads and writes keys: it has no ") +
-      (node.has_sessions() ? "" : "sessions, ") +
-      "membership changes or leadership transfer. Nothing was changed.");
-}
-
-Asking if_supported(const FrontEnd& node, Command command) {
+Asking if_supported(Command command) {
   if (std::holds_alternative<ChangeMembers>(command) ||
       std::holds_alternative<TransferLeadership>(command)) {
-    return std::unexpected(unsupported(node));
+    return std::unexpected(
+        invalid("A node started with --core or --mine has no membership changes or leadership "
+                "transfer. Nothing was changed."));
   }
   constexpr std::uint64_t max_number = 999'999'999'999'999;  // exact in JavaScript
   const auto* change = std::get_if<ClientRequest>(&command);
@@ -47,7 +42,7 @@ class AnyApi : public Api {
 
   Asking command(const FrontEnd& node, const net::HttpRequest& request) const {
     Asking parsed = Api::command(idle_, request);
-    if (parsed) return if_supported(node, std::move(*parsed));
+    if (parsed) return if_supported(std::move(*parsed));
     if (parsed.error().status != 200) return parsed;
     const auto json = [](const std::string& body) {
       return std::unexpected(net::json_response(200, body + "\n"));
@@ -59,7 +54,9 @@ class AnyApi : public Api {
 
   net::HttpResponse response(const FrontEnd& node, const Asked& asked, const Result& result) const {
     if (!node.has_sessions() && result == Result(Refused{Refusal::session_expired})) {
-      return unsupported(node);
+      return invalid(
+          "This core does not implement sessions, which step 7 of the Raft exercise adds. Nothing "
+          "was changed. Write without a session.");
     }
     net::HttpResponse response = Api::response(idle_, asked, result);
     if (const core::NodeId leader = node.observer().leader(); leader != core::NodeId{}) {

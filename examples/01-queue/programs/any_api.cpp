@@ -1,0 +1,89 @@
+#include "any_api.hpp"
+
+#include <algorithm>
+#include <cstdint>
+#include <variant>
+#include <vector>
+
+#include "core/overloaded.hpp"
+#include "names.hpp"
+
+namespace queue {
+
+namespace {
+
+/// Whether the command is within the ranges that the error for `bad_request` lists.
+bool is_in_range(const Command& command, const Config& config) {
+  const auto is_batch = [&](std::uint64_t size) { return size > 0 && size <= config.max_batch; };
+  const auto is_visibility = [&](std::uint32_t ms) {
+    return ms > 0 && ms <= config.max_visibility_ms;
+  };
+  const auto is_task = [&](const NewTask& task) {
+    return task.delay_ms <= config.max_delay_ms && task.max_attempts <= config.max_attempts &&
+           (task.key.empty() || is_valid_key(task.key, config.max_key_bytes));
+  };
+  return std::visit(core::Overloaded{
+                        [&](const Enqueue& enqueue) {
+                          return is_batch(enqueue.tasks.size()) &&
+                                 std::ranges::all_of(enqueue.tasks, is_task);
+                        },
+                        [&](const Lease& lease) {
+                          return is_batch(lease.max) && is_visibility(lease.visibility_ms) &&
+                                 lease.wait_ms <= config.max_wait_ms;
+                        },
+                        [&](const AckMany& acks) { return is_batch(acks.held.size()); },
+                        [&](const Extend& extend) { return is_visibility(extend.visibility_ms); },
+                        [&](const ListDead& list) { return is_batch(list.max); },
+                        [&](const SetQueue& set) {
+                          return set.settings.max_length <= config.max_queue_length &&
+                                 set.settings.max_attempts <= config.max_attempts;
+                        },
+                        [](const auto&) { return true; },
+                    },
+                    command);
+}
+
+net::HttpResponse not_implemented() {
+  return net::problem(400,
+                      "this core does not implement that request; nothing was changed; a broker "
+                      "without --core or --mine implements the whole API",
+                      {{"reason", wire::name_of(Refusal::bad_request)}});
+}
+
+}  // namespace
+
+void PartialQueue::step(const core::Now& now, const core::Input<Protocol>& input,
+                        core::Ready<Protocol>& ready) noexcept {
+  Watched::step(now, input, ready);
+  if (has_stored_) return;
+  if (const auto* start = std::get_if<core::Start<Protocol>>(&input)) {
+    const auto has_records = [](const auto& write) { return !write.records.empty(); };
+    has_stored_ = std::ranges::any_of(start->recovered.log, has_records);
+    return;
+  }
+  has_stored_ = std::ranges::any_of(ready.replies, [](const auto& reply) {
+    return std::holds_alternative<Enqueued>(reply.result);
+  });
+}
+
+AnyApi::Question AnyApi::asked(const Command& command) const {
+  const auto* inspect = std::get_if<Inspect>(&command);
+  return {.is_in_range = is_in_range(command, config_),
+          .lists_queues = std::holds_alternative<ListQueues>(command),
+          .inspect = inspect != nullptr ? std::optional(*inspect) : std::nullopt};
+}
+
+net::HttpResponse AnyApi::response(const PartialQueue& core, const Question& question,
+                                   const Result& result) const {
+  const bool is_missing = question.is_in_range && result == Result(Refused{Refusal::bad_request});
+  if (!is_missing) return Api::response(result);
+  if (!(question.lists_queues || question.inspect) || !core.counts_tasks()) {
+    return not_implemented();
+  }
+  const std::vector<QueueInfo> queues = core.queue_infos();
+  if (!question.inspect) return Api::response(Queues{queues});
+  const auto found = std::ranges::find(queues, question.inspect->queue, &QueueInfo::queue);
+  return Api::response(found != queues.end() ? Result(*found) : Refused{Refusal::no_such_queue});
+}
+
+}  // namespace queue

@@ -45,3 +45,9 @@ class Tables(unittest.TestCase):
     def test_the_readme_counts_the_sessions(self):
         count = len(re.findall(r"(?m)^session ", (ROOT / "tools/book/sessions.txt").read_text()))
         self.assertIn(f"A course in {NUMBERS[count]} sessions", (ROOT / "README.md").read_text())
+
+    def test_the_readme_states_the_hours_of_the_sessions(self):
+        pages = " ".join(re.findall(r"(?m)^session \d+ (.*)", (ROOT / "tools/book/sessions.txt").read_text())).split()
+        minutes = sum(int(re.search(r"About (\d+) minutes", (ROOT / "src" / page).read_text())[1]) for page in pages)
+        stated = re.search(r"about (\d+) hours", (ROOT / "README.md").read_text())
+        self.assertAlmostEqual(int(stated[1]), minutes / 60, delta=1)

@@ -4,8 +4,9 @@ import re
 import shlex
 import subprocess
 import tempfile
+import tomllib
 
-from labtest import ROOT, LabTest, other_ports
+from labtest import ROOT, SYSTEM_FILES, LabTest, other_ports
 from processes import free_port
 
 README = (ROOT / "README.md").read_text()
@@ -36,6 +37,18 @@ class Readme(LabTest):
             else:
                 self.lab_ok(*arguments)
         self.assertEqual(running.wait(), 0, "./lab down ends ./lab up cleanly")
+
+    def test_the_table_of_systems_has_requests_that_succeed(self):
+        self.addCleanup(self.lab, "down")
+        requests = re.findall(r"`(curl .*?:)(\d+)(/.*?)`", README)
+        self.assertEqual(len(requests), 3)
+        systems = [tomllib.loads(file.read_text()) for file in SYSTEM_FILES]
+        names = {str(system["port"]): system["name"] for system in systems}
+        for start, default_port, path in requests:
+            name, port = names[default_port], free_port()
+            self.lab_ok("up", name, "-d", f"--port={name}={port}")
+            subprocess.check_output([*shlex.split(f"{start}{port}{path}"), "--fail", "--silent", "--retry", "5"])
+            self.lab_ok("down")
 
     def test_the_explanation_is_what_the_simulator_prints(self):
         [command] = (command for command in commands() if "--explain" in command)

@@ -25,11 +25,14 @@ class LogGrowth {
   /// that the core's own snapshot replaced must not count again.
   void finish_snapshot() { in_snapshot_ = 0; }
 
+  /// The log that an unfinished snapshot would have replaced counts again.
+  void abandon_snapshot() { bytes_ += std::exchange(in_snapshot_, 0); }
+
   /// Returns whether the core must forget the snapshot that it is writing, if there is one. A retry
   /// that has crossed a newer write is ignored, and the host repeats it.
   bool on_room(const Room& room, WriteSeq last_bulk_write) {
     if (!room.retry || room.retry->last_write != last_bulk_write) return false;
-    if (room.retry->abandoned) bytes_ += std::exchange(in_snapshot_, 0);
+    if (room.retry->abandoned) abandon_snapshot();
     is_urgent_ = room.retry->urgent && bytes_ > 0;
     return room.retry->abandoned;
   }

@@ -267,6 +267,7 @@ void Raft::on_install_snapshot(const core::Now& now, core::NodeId from,
 
 void Raft::begin_receiving(const InstallSnapshot& piece, Decisions& out) {
   saving_.reset();
+  log_growth_.abandon_snapshot();
   const SnapshotHead head{piece.last_included_index, piece.last_included_term, {}, 0};
   receiving_ = Receiving{
       piece.term, head, 0, Machine(config_.machine), Sessions(config_.max_sessions), 0, {}};

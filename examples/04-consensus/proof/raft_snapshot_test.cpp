@@ -298,6 +298,19 @@ TEST_F(SnapshotTransfer, AChunkIsResentIfItIsLostButNotIfItIsSlow) {
   EXPECT_EQ(catch_up(), 1U);
 }
 
+TEST(Snapshots, ADisplacedSnapshotIsSavedWhenTheLogOvertakesTheLeadersSnapshot) {
+  TestCluster cluster(3, small_log());
+  const Entry small{{1}, Nothing{}};
+  const Entry large{{1}, Change{kv::Put{"k", core::Bytes(std::string(300, 'x')), {}}}};
+  cluster.hold_disk(2);
+  cluster.tell(2, 1, AppendEntries{{1}, 0, {}, {large}, 1});
+  cluster.tell(2, 1, InstallSnapshot{{1}, 2, {1}, 0, false, {SnapshotHead{2, {1}, {}, 0}}});
+  cluster.tell(2, 1, AppendEntries{{1}, 1, {1}, {small}, 2});
+  for (int i = 0; i < 10; ++i) cluster.sync(2);
+  EXPECT_TRUE(cluster.has_snapshot(2));
+  EXPECT_EQ(cluster.node(2).log().base_index(), 2U);
+}
+
 TEST_F(SnapshotTransfer, ADuplicateAcknowledgmentSendsNothing) {
   const InstallSnapshot chunk = cluster_.under_way<InstallSnapshot>(slow_).at(0);
   cluster_.tell(leader_, slow_,

@@ -268,7 +268,7 @@ class Raft {
   static Result without_answer(const Pending& pending);
   core::Instant patience(const core::Now& now);
   void give_up_waiting(const core::Now& now, Decisions& out);
-  std::optional<Refusal> refusal_of(const Command& command) const;
+  std::optional<Refusal> refusal_of(const core::Now& now, const Command& command) const;
   std::size_t waiting() const { return proposals_.size() + reads_.size() + pending_.size(); }
 
   // reads.cpp

@@ -22,7 +22,7 @@ void Raft::handle(const core::Now& now, const Caller& caller, const Command& com
   if (query != nullptr && query->consistency == Consistency::stale) {
     return answer(caller, Executed{machine_.ask(query->query)}, out);
   }
-  if (const auto reason = refusal_of(command)) return answer(caller, Refused{*reason}, out);
+  if (const auto reason = refusal_of(now, command)) return answer(caller, Refused{*reason}, out);
   if (role_ == Role::leader) return carry_out(now, caller, command, out);
   const Client* client = std::get_if<Client>(&caller);
   if (client == nullptr || leader_ == core::NodeId{}) {
@@ -31,7 +31,7 @@ void Raft::handle(const core::Now& now, const Caller& caller, const Command& com
   forward(now, *client, command, out);
 }
 
-std::optional<Refusal> Raft::refusal_of(const Command& command) const {
+std::optional<Refusal> Raft::refusal_of(const core::Now& now, const Command& command) const {
   const std::size_t on_trial = trial_ ? 1 : 0;  // that will wait for an entry
   if (waiting() + on_trial >= config_.max_waiting) return Refusal::too_busy;
   const ClientRequest* request = std::get_if<ClientRequest>(&command);
@@ -43,15 +43,10 @@ std::optional<Refusal> Raft::refusal_of(const Command& command) const {
                                         : std::holds_alternative<OpenSession>(command);
   if (!grows || role_ != Role::leader) return {};
   if (!room_) return Refusal::no_room;
-  // If every quorum has a full follower, new data would take the space of that follower's snapshot.
+  // If the quorum needs a full follower, new data would take the space of that follower's snapshot.
   const auto is_full = [](const auto& node) { return node.second.is_full(); };
-  if (std::ranges::none_of(progress_, is_full)) return {};
-  std::set<core::NodeId> with_room;
-  for (const auto& [node, progress] : progress_) {
-    if (!progress.is_full()) with_room.insert(node);
-  }
-  if (!is_quorum(with_room)) return Refusal::no_room;
-  return {};
+  if (std::ranges::none_of(progress_, is_full) || is_quorum(healthy_nodes(now))) return {};
+  return Refusal::no_room;
 }
 
 /// This node leads.

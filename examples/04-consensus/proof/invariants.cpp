@@ -43,6 +43,7 @@ void Invariants::check(const Step& step) {
   check_members(step, before, has_new_members);
   check_timer(step, before);
   track_request(step, before);
+  track_health(step, before);
   check_admission(step, before);
   if (config_.lease_reads) check_lease(step, before);
   check_responses(step, before);

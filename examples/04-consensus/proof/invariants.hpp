@@ -89,6 +89,12 @@ class Invariants : public sim::Judge {
     std::uint64_t applied_bytes = 0;  // of the entries applied since it became idle
   };
 
+  /// What a follower's replies have told its leader.
+  struct Follower {
+    core::Instant replied_at;
+    std::optional<std::uint64_t> full_in_round;  // cleared by a reply to a later round
+  };
+
   /// A node after its previous step.
   struct Before {
     Term term;
@@ -107,7 +113,7 @@ class Invariants : public sim::Judge {
     std::set<RequestKey> waiting;   // also of closed connections, and forwards that were dropped
     std::set<RequestKey> forwards;  // that it has handled, so a duplicate does not wait
     bool has_room = true;
-    std::set<core::NodeId> full_followers;  // that have ever reported a full disk to it
+    std::map<core::NodeId, Follower> followers;  // that have replied to it as this term's leader
     std::uint64_t round = 0;
     std::map<core::NodeId, std::uint64_t> confirmed_rounds;
     Lease lease;
@@ -168,6 +174,8 @@ class Invariants : public sim::Judge {
 
   // invariants_requests.cpp
   void track_request(const Step& step, Before& before) const;
+  static void track_health(const Step& step, Before& before);
+  static bool must_accept_data(const Step& step, const Before& before);
   void check_admission(const Step& step, Before& before);
   void check_lease(const Step& step, Before& before);
   void check_responses(const Step& step, Before& before);

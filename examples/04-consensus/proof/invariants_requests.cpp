@@ -26,14 +26,6 @@ bool has_settled_members(const Raft& leader) {
          leader.log().term_at(leader.commit_index()) == leader.current_term();
 }
 
-bool has_quorum_without(const Members& members, const std::set<core::NodeId>& excluded) {
-  std::set<core::NodeId> others;
-  for (const core::Peer& member : everyone(members)) {
-    if (!excluded.contains(member.id)) others.insert(member.id);
-  }
-  return is_quorum(members, others);
-}
-
 }  // namespace
 
 void Invariants::track_request(const Step& step, Before& before) const {
@@ -61,11 +53,47 @@ void Invariants::track_request(const Step& step, Before& before) const {
   }
 }
 
+void Invariants::track_health(const Step& step, Before& before) {
+  if (const auto* room = std::get_if<core::Room>(&step.input)) before.has_room = room->available;
+  if (step.raft.role() != Role::leader) return before.followers.clear();
+  const auto sender_of = [&](const auto* reply) -> Follower* {
+    if (reply == nullptr || reply->term != step.raft.current_term()) return nullptr;
+    Follower& follower = before.followers[step.sender()];
+    follower.replied_at = step.now;
+    return &follower;
+  };
+  const auto* ping = step.received<Ping>();
+  if (Follower* follower = sender_of(ping); follower != nullptr && ping->disk_full) {
+    follower->full_in_round = std::max(follower->full_in_round.value_or(0), ping->round);
+  }
+  const auto confirm = [&](const auto* reply) {
+    Follower* follower = sender_of(reply);
+    if (follower != nullptr && follower->full_in_round < reply->round) {
+      follower->full_in_round.reset();
+    }
+  };
+  confirm(step.received<Appended>());
+  confirm(step.received<Mismatch>());
+}
+
+/// A node with free space may respond with no_room only if a follower is full, and the nodes that
+/// have space and have replied recently are no quorum.
+bool Invariants::must_accept_data(const Step& step, const Before& before) {
+  if (!before.has_room) return false;
+  bool has_full_follower = false;
+  std::set<core::NodeId> healthy = {step.raft.self()};
+  for (const auto& [node, follower] : before.followers) {
+    if (follower.full_in_round) {
+      has_full_follower = true;
+    } else if (step.now < follower.replied_at + 2 * step.raft.election_timeout()) {
+      healthy.insert(node);
+    }
+  }
+  return !has_full_follower || is_quorum(step.raft.members(), healthy);
+}
+
 /// Clients retry after too_busy and no_room, so they would hide a rejection that has no cause.
 void Invariants::check_admission(const Step& step, Before& before) {
-  if (const auto* room = std::get_if<core::Room>(&step.input)) before.has_room = room->available;
-  const auto* ping = step.received<Ping>();
-  if (ping != nullptr && ping->disk_full) before.full_followers.insert(step.sender());
   const std::size_t waiting = before.waiting.size();
   std::optional<RequestKey> arrived;
   if (const auto* request = std::get_if<core::Request<Protocol>>(&step.input)) {
@@ -89,8 +117,9 @@ void Invariants::check_admission(const Step& step, Before& before) {
       wrong(std::to_string(waiting) + " requests were waiting, and max_waiting is " +
             std::to_string(config_.max_waiting));
     }
-    if (result != Result(Refused{Refusal::no_room}) || !before.has_room) return;
-    if (has_quorum_without(step.raft.members(), before.full_followers)) wrong("its disk has room");
+    if (result == Result(Refused{Refusal::no_room}) && must_accept_data(step, before)) {
+      wrong("its disk has room");
+    }
   };
   for (const auto& reply : std::span(step.ready.replies).subspan(before.checked_replies)) {
     on_response({{}, reply.session.value, reply.request.value}, reply.result);

@@ -55,6 +55,37 @@ class RaftInvariants : public testing::Test {
     return found();
   }
 
+  /// Node 1 leads nodes 2 and 3, which have both replied to round 1. Node 2 is full in round 2.
+  void lead_a_full_follower() {
+    config_.members = {{{1}, ""}, {{2}, ""}, {{3}, ""}};
+    config_.pre_vote = false;
+    config_.check_quorum = false;
+    config_.snapshot_bytes = 1'000;
+    start(config_);
+    time_out();
+    step(core::Receive<Protocol>{{2}, Voted{{1}, true}});
+    time_out();
+    step(core::Receive<Protocol>{{2}, Appended{{1}, 0, 1}});
+    step(core::Receive<Protocol>{{3}, Appended{{1}, 0, 1}});
+    time_out();
+    step(core::Receive<Protocol>{{2}, Ping{{1}, 2, true}});
+  }
+
+  void let_followers_fall_silent() {
+    const core::Instant until = now_.mono + 2 * raft_->election_timeout();
+    while (now_.mono < until) time_out();
+  }
+
+  /// What the checker finds if the node responds to a put with no_room.
+  std::string after_no_room() {
+    mistake_ = [](Ready& ready) {
+      ready = {};
+      ready.replies.push_back({{1}, {1}, Refused{Refusal::no_room}});
+    };
+    step(core::Request<Protocol>{{1}, {1}, ClientRequest{kv::Put{"k", core::Bytes("v"), {}}}});
+    return found();
+  }
+
   std::string found() const { return invariants_->found().value_or(sim::Finding{}).what; }
 
   Config config_;
@@ -136,6 +167,24 @@ TEST_F(RaftInvariants, CatchARejectionBelowTheLimit) {
     EXPECT_EQ(found().ends_with("1 requests were waiting, and max_waiting is 2"), limit == 2);
     EXPECT_EQ(found().empty(), limit == 1) << found();
   }
+}
+
+TEST_F(RaftInvariants, CatchNoRoomWhileAQuorumIsHealthy) {
+  lead_a_full_follower();
+  EXPECT_TRUE(after_no_room().ends_with("its disk has room")) << found();
+}
+
+TEST_F(RaftInvariants, AllowNoRoomWhenOneFollowerIsFullAndTheOtherIsSilent) {
+  lead_a_full_follower();
+  let_followers_fall_silent();
+  EXPECT_EQ(after_no_room(), "");
+}
+
+TEST_F(RaftInvariants, CatchNoRoomAfterTheFullFollowerHasRecovered) {
+  lead_a_full_follower();
+  let_followers_fall_silent();
+  step(core::Receive<Protocol>{{2}, Appended{{1}, 0, 3}});
+  EXPECT_TRUE(after_no_room().ends_with("its disk has room")) << found();
 }
 
 TEST_F(RaftInvariants, CatchASnapshotThatIsNeverCommitted) {

@@ -68,12 +68,18 @@ TEST_F(Operations, ALeaderWithAFullDiskIsReplacedAndCatchesUpWhenThereIsSpace) {
   EXPECT_EQ(cluster.text(cluster.get(leader, "a", Consistency::stale)), "1");
 }
 
-TEST_F(Operations, AFollowerWithAFullDiskGetsEntriesWhenTheQuorumNeedsIt) {
+TEST_F(Operations, WhenTheQuorumNeedsAFullFollowerItGetsDeletesButNoNewData) {
   start();
   cluster.set_disk_full(follower, true);
   EXPECT_TRUE(writes(leader));
   cluster.crash(other);
   cluster.run(milliseconds(700));
+  EXPECT_EQ(cluster.refusal(cluster.put(leader, "a", "2")), Refusal::no_room);
+  cluster.ask(leader, ClientRequest{kv::Delete{"a", {}}});
+  cluster.run(milliseconds(100));
+  EXPECT_EQ(cluster.node(leader).machine().size(), 0U);
+  cluster.start(other);
+  cluster.run(milliseconds(200));
   EXPECT_TRUE(writes(leader));
 }
 

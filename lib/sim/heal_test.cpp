@@ -39,6 +39,35 @@ TEST(HealTest, EndsEveryFault) {
   }
 }
 
+/// The toy's last work ends in a node's step, long after the last outcome.
+class LateLaws : public toy::Laws {
+ public:
+  using Laws::Laws;
+
+  std::optional<Finding> after_step(core::Instant now, NodeId node, Cores cores) override {
+    is_late_ = now >= at(seconds(30));
+    return Laws::after_step(now, node, cores);
+  }
+  std::optional<std::string> unserved() const override {
+    return is_late_ ? Laws::unserved() : "a lease has not expired";
+  }
+
+ private:
+  bool is_late_ = false;
+};
+
+struct LateToy : toy::System {
+  using Checker = LateLaws;
+  static core::Duration liveness_bound(const Options&) { return hour; }
+};
+
+TEST(HealTest, NoticesAnEndThatNoClientSees) {
+  const auto result = run_plan<LateToy>(toy_plan(), nullptr);
+  ASSERT_TRUE(result.has_value());
+  EXPECT_EQ(result->checker + result->what, "");
+  EXPECT_EQ(result->simulated, heal + ServedCheck::interval);
+}
+
 TEST(HealTest, CutsShortAPauseInsideATurn) {
   const ToyRun run = run_toy(toy_plan({{seconds(3), Pause{n1, true, hour}}}));
   ASSERT_EQ(run.lines("node 1", "pauses").size(), 1U);

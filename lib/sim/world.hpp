@@ -234,6 +234,7 @@ class World {
   void on(const FullEnds& event);
   void on(const ListMended& event);
   void on(const Deadline& event);
+  void on(const ServedCheck& event);
   void act(const Ask&, const Line&) {}  // its work was parsed when the World was made
   void act(const Crash& fault, const Line& line);
   void act(const Pause& fault, const Line& line);

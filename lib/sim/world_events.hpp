@@ -1,6 +1,7 @@
 // What can happen in a World, and what it keeps of nodes, clients and the connections between them.
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <deque>
 #include <optional>
@@ -31,6 +32,10 @@ struct ListMended {  // what a node was told wrong, somebody has noticed
   core::NodeId node;
 };
 struct Deadline {};  // of the liveness phase
+/// Repeats during the liveness phase, because the last work may end without any client's outcome.
+struct ServedCheck {
+  static constexpr core::Duration interval = std::chrono::minutes(1);
+};
 
 // Nodes.
 struct StartNode {
@@ -119,7 +124,7 @@ template <class P, class Q>
 using Event = std::variant<PlanLine, WallsEnd, FullEnds, ListMended, Deadline, StartNode, Wake,
                            RunSteps, SyncDone, CrashInSync, ReadDone, DiskTick, Arrive<P>, ToNode,
                            ToClient, NodeNotices, ClientNotices, StartClient, WakeClient, Connect,
-                           DoWork<typename Q::Work>>;
+                           DoWork<typename Q::Work>, ServedCheck>;
 
 /// A turn that has read its clocks.
 struct Turn {

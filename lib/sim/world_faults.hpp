@@ -349,6 +349,13 @@ void World<S>::begin_liveness(std::span<const core::NodeId> healed) {
   }
   core::require(fresh_left_ > 0, "a system has fresh work for the liveness phase");
   after(S::liveness_bound(options_), Deadline{});
+  after(ServedCheck::interval, ServedCheck{});
+}
+
+template <System S>
+void World<S>::on(const ServedCheck& event) {
+  end_if_served();
+  if (!served_at_) after(ServedCheck::interval, event);
 }
 
 template <System S>

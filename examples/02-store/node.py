@@ -123,8 +123,7 @@ class Node:
         last = disk["last_control"]
         self.position |= {"incarnation": start["incarnation"], "recovered": last, "acknowledged": last}
         self.last_number = (int(start["incarnation"]) << 32) + self.wall % 2**31  # unique, even after a restore
-        self.last_write = int(disk["last_control"])
-        self.last_bulk_write = int(disk["last_bulk"])
+        self.last_write, self.last_bulk_write = int(last), int(disk["last_bulk"])
         self.beat_at = self.steady_since = self.now
         self.ready["peers"] = [one for one in self.config["members"] if one["id"] != self.id]
 
@@ -375,6 +374,7 @@ class Node:
     def on_repair(self, sender: int, repair: Json) -> None:
         """Any epoch is accepted, but a read is told of a later one's version: see core/requests.cpp."""
         entry, has = repair["entry"], {"type": "has", "number": repair["number"], "version": repair["entry"]["version"]}
+        self.see_epoch(entry["version"].epoch)  # or a deposed leader would number a write below its own replica
         if repair["type"] == "repair" and self.copy_of(entry["key"])["version"].epoch > entry["version"].epoch:
             self.on_ask(sender, {"number": repair["number"], "key": entry["key"], "known": entry["version"]})
         elif not self.lacks(entry):

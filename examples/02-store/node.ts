@@ -385,6 +385,7 @@ class Node {
 
   // Any epoch is accepted, but a read is told of a later one's version: see core/requests.cpp.
   private onRepair(sender: number, { type, number, entry }: Json): void {
+    this.seeEpoch(Number(entry.version.epoch)); // or a deposed leader would number a write below its own replica
     const isOutdated = type === "repair" && Number(this.copyOf(entry.key).version.epoch) > Number(entry.version.epoch);
     if (isOutdated) return this.onAsk(sender, { number, key: entry.key, known: entry.version });
     const has = { type: "has", number, version: entry.version };

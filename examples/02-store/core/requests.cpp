@@ -54,6 +54,8 @@ void Store::read(const Caller& caller, const Get& get, Ready& ready) {
 /// not return it, so a replica with a version from a later epoch reports that one instead.
 void Store::on_write_back(core::NodeId from, const Repair& repair, Ready& ready) {
   const Entry& entry = repair.entry;
+  // Otherwise a deposed leader would number its next write below its own replica, and not store it.
+  see_epoch(entry.version.epoch);
   const auto own = copies_.find(entry.key);
   if (own == copies_.end() || own->second.version.epoch <= entry.version.epoch) {
     return on_repair(from, repair, ready);

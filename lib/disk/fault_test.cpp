@@ -474,6 +474,19 @@ TEST_F(FreeSpaceTest, TheLogLeavesSpaceForTheFirstSnapshotAndForLaterSnapshots) 
   }
 }
 
+TEST_F(FreeSpaceTest, FreeingTheNeededBytesRestoresRoom) {
+  while (store().room()) ASSERT_TRUE(write_one());
+  const std::uint64_t needed = store().needed_bytes();
+  EXPECT_GT(needed, store().free_bytes().value());
+  tiny->resize(store().bytes_used() + needed + small.segment_bytes / 4);  // for the identity file
+  EXPECT_TRUE(prepare_all(store()) && store().room());
+}
+
+TEST_F(FreeSpaceTest, ASnapshotThatIsLargerThanTheLogRaisesTheNeededBytes) {
+  for (bool fits = write_bulk(WriteKind::begin); fits;) fits = write_bulk(WriteKind::chunk, 2'000);
+  EXPECT_GT(store().needed_bytes(), store().free_bytes().value());
+}
+
 TEST_F(FreeSpaceTest, ARestartKeepsTheSnapshotsSpaceOnlyForACoreThatRetries) {
   while (store().room()) ASSERT_TRUE(write_one());
   reopen();

@@ -298,12 +298,13 @@ IoResult<void> PosixFileSystem::sync(std::string_view name) {
   return {};
 }
 
-/// What `df` shows as available. Some FUSE file systems report no blocks at all.
+/// What `df` shows as available, plus root's reserved blocks if this process runs as root.
+/// Some FUSE file systems report no blocks at all.
 std::optional<std::uint64_t> PosixFileSystem::free_bytes() {
   struct statvfs found = {};
   const int result = retry([&] { return ::fstatvfs(folder_descriptor_, &found); });
   if (result == -1 || found.f_blocks == 0) return std::nullopt;
-  return std::uint64_t{found.f_bavail} * found.f_frsize;
+  return std::uint64_t{::geteuid() == 0 ? found.f_bfree : found.f_bavail} * found.f_frsize;
 }
 
 }  // namespace disk

@@ -258,14 +258,27 @@ std::uint64_t Store::headroom_bytes() const {
   return next - std::min(next, snapshots_.draft_bytes()) + 2 * burst_bytes_;
 }
 
+/// The data may have grown by the whole log since the last snapshot. A snapshot from another node
+/// can be larger still, and then the only evidence is the size of the draft that did not fit.
+std::uint64_t Store::needed_bytes() const {
+  const Space::Sizes& sizes = space_.sizes();
+  const std::uint64_t wanted = sizes.reserve_bytes + (log_.has_spare() ? 0 : sizes.segment_bytes);
+  const std::uint64_t missing = wanted - std::min(wanted, space_.bytes_used());
+  if (!may_abandon_) return missing;
+  const std::uint64_t next = std::max(snapshots_.committed_bytes() + log_.bytes_used(),
+                                      abandoned_bytes_ + sizes.segment_bytes);
+  return missing + next - std::min(next, snapshots_.draft_bytes()) + 2 * burst_bytes_;
+}
+
 /// Measures the capacity first, because a deleted file's space may be reported only later.
 IoResult<void> Store::abandon_draft() {
+  // The file also holds a part of the write that failed.
+  abandoned_bytes_ = files_->size(snapshot_draft_name).value_or(0);
   std::optional<RetrySchedule::Shortage> shortage;
   if (const auto free = files_->free_bytes()) {
     const std::uint64_t segment = space_.sizes().segment_bytes;
-    // The file also holds a part of the write that failed.
-    const std::uint64_t draft = files_->size(snapshot_draft_name).value_or(0);
-    const std::uint64_t capacity = *free + bytes_used() - snapshots_.draft_bytes() + draft;
+    const std::uint64_t capacity =
+        *free + bytes_used() - snapshots_.draft_bytes() + abandoned_bytes_;
     shortage = {.retry_capacity = capacity + segment / 16, .is_quota = *free >= segment};
   }
   retry_.on_abandon(shortage);
@@ -343,6 +356,7 @@ Result<void> Store::sync_all() {
   if (!done || !commit || retry_.is_abandoned()) return done;
   retry_.on_commit();
   burst_bytes_ /= 2;
+  abandoned_bytes_ = 0;
   return checked(log_.remove_covered(*files_, snapshots_.covered()));
 }
 

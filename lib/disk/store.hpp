@@ -69,6 +69,12 @@ class Store {
   /// From an abandoned snapshot until another snapshot commits, or the core declines to retry.
   bool snapshot_lacks_space() const { return retry_.lacks_space(); }
 
+  /// Empty if the file system does not report its free space.
+  std::optional<std::uint64_t> free_bytes() const { return files_->free_bytes(); }
+  /// An estimate of the free space that restores room(): for a missing reserve or spare segment,
+  /// and for the next snapshot of a core that retries_snapshots().
+  std::uint64_t needed_bytes() const;
+
   /// Call this about once a second while there is no room, between two syncs. After
   /// ticks_before_retry calls without a write to a snapshot, it returns a retry for the core.
   /// A snapshot that has failed twice waits longer, unless the free space or the log has grown.
@@ -127,7 +133,8 @@ class Store {
   bool stopped_ = false;
   bool may_abandon_ = false;
   RetrySchedule retry_;
-  std::uint64_t burst_bytes_ = 0;  // of the largest recent append to the log
+  std::uint64_t burst_bytes_ = 0;      // of the largest recent append to the log
+  std::uint64_t abandoned_bytes_ = 0;  // of the last draft that was abandoned since a commit
 };
 
 /// What stood in the folder. `incarnation` counts how often it was opened, from 1. `disk` stands

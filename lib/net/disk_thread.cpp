@@ -15,6 +15,16 @@ void move_to_end(std::vector<T> from, std::vector<T>& to) {
   to.insert(to.end(), std::make_move_iterator(from.begin()), std::make_move_iterator(from.end()));
 }
 
+/// For a warning about a full disk.
+std::string describe_space(const disk::Store& store) {
+  const std::optional<std::uint64_t> available = store.free_bytes();
+  const std::uint64_t needed = store.needed_bytes();
+  const std::string need = "the node needs about " + std::to_string(needed) + " free bytes";
+  if (!available) return "The file system does not report its free space, and " + need;
+  return std::to_string(*available) + " bytes are available, and " + need +
+         (*available < needed ? "" : ", so check for a quota");
+}
+
 }  // namespace
 
 std::uint64_t size_of(const disk::RawWrite& write) {
@@ -152,13 +162,17 @@ void DiskThread::report_room() {
     if (!ticked) return fail(std::move(ticked).error());
     retry = *ticked;
   }
-  abandoned_snapshots_ = store_.abandoned_snapshots();
-  if (store_.snapshot_lacks_space() && !snapshot_lacks_space_) {
+  const std::uint64_t abandoned = store_.abandoned_snapshots();
+  if (abandoned_snapshots_.exchange(abandoned) != abandoned) {
     spdlog::warn(
-        "a snapshot does not fit on the disk. No data is lost, and the snapshot is retried every "
-        "few seconds: free some space, or delete data");
+        "a snapshot does not fit on the disk. {}. No data is lost, and the node retries by itself "
+        "once space is freed",
+        describe_space(store_));
   }
-  snapshot_lacks_space_ = store_.snapshot_lacks_space();
+  if (room_ && !store_.room()) {
+    spdlog::warn("the disk is full, so new data is rejected. {}", describe_space(store_));
+  }
+  if (!room_ && store_.room()) spdlog::info("the disk has free space again");
   if (store_.room() == room_ && !retry) return;
   room_ = store_.room();
   DiskDone done;

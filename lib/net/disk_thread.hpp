@@ -57,14 +57,13 @@ class DiskThread {
   void fail(disk::Error error);
   void publish(DiskDone done);
 
-  disk::Store store_;                  // used by the thread alone
-  disk::GroupCommit commit_;           // likewise
-  bool room_ = true;                   // likewise: what was last said
-  bool snapshot_lacks_space_ = false;  // likewise
-  bool failed_ = false;                // likewise
-  SteadyTime prepare_at_;              // likewise: when the disk may be asked for room
-  SteadyTime tick_at_;                 // likewise: of the next Store::tick()
-  BusyWait<> busy_wait_;               // likewise
+  disk::Store store_;         // used by the thread alone
+  disk::GroupCommit commit_;  // likewise
+  bool room_ = true;          // likewise: what was last said
+  bool failed_ = false;       // likewise
+  SteadyTime prepare_at_;     // likewise: when the disk may be asked for room
+  SteadyTime tick_at_;        // likewise: of the next Store::tick()
+  BusyWait<> busy_wait_;      // likewise
   const std::chrono::milliseconds full_disk_retry_;
   const bool gathers_;
   std::function<void()> wake_;

@@ -136,7 +136,6 @@ class Loop::Impl final : public HttpSink {
   void carry_out();
   void write_to_disk();
   void collect_from_disk();
-  void tell_room(bool has_room);
   void flush();
   void watch_leader();
   void confirm_stops();
@@ -310,15 +309,9 @@ void Loop::Impl::collect_from_disk() {
     for_each_session([](HttpSession& session) { session.resume(); });
     web_sockets_.resume();
   }
-  for (const core::Room& room : done.room) tell_room(room.available);
+  for (const core::Room& room : done.room) has_room_ = room.available;
   if (!done.persisted.empty() || !done.loaded.empty() || !done.room.empty())
     driver_.on_disk(std::move(done));
-}
-
-void Loop::Impl::tell_room(bool has_room) {
-  if (std::exchange(has_room_, has_room) == has_room) return;
-  if (has_room) return spdlog::info("the disk has free space again");
-  spdlog::warn("the disk is full: writes are rejected until space is freed");
 }
 
 void Loop::Impl::flush() {
@@ -462,7 +455,11 @@ void Loop::Impl::on_session_closed(HttpSession& session) {
 std::optional<NotReady> Loop::Impl::not_ready() const {
   if (is_stopping()) return node_is_stopping();
   if (is_disk_stalled_) return disk_stalled();
-  if (!has_room_) return NotReady{"disk_full", "The disk is full. Free some space on it."};
+  if (!has_room_) {
+    return NotReady{"disk_full",
+                    "The disk is full, or its free space is needed for the next snapshot. "
+                    "Free some space; the node's log says how much."};
+  }
   if (peers_.lacks_compatible_majority(std::chrono::steady_clock::now())) {
     return NotReady{"incompatible_peers",
                     "This node and its peers cannot decode each other's messages. Run the same "

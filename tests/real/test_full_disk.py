@@ -24,12 +24,12 @@ def fill(disk, left_bytes=0):
 
 
 class OnSmallDisk(RealTest):
-    def mount(self, kind, mib=256):
+    def mount(self, kind, mib=256, mkfs_flags=()):
         image, disk = self.folder / "image", self.folder / "disk"
         disk.mkdir()
         with image.open("wb") as file:
             file.truncate(mib << 20)
-        subprocess.run([f"/sbin/mkfs.{kind}", "-q", image], check=True, capture_output=True)
+        subprocess.run([f"/sbin/mkfs.{kind}", "-q", *mkfs_flags, image], check=True, capture_output=True)
         mount = ["mount", "-o", "loop", image, disk]
         mounted = subprocess.run(mount, capture_output=True, text=True, check=False)
         if mounted.returncode != 0:
@@ -62,6 +62,7 @@ class FullDisk(OnSmallDisk):
             pass
         self.assertEqual(status, 507)
         self.assertEqual(broker.ask_json("GET", "/health"), {"status": "disk_full"})
+        broker.wait_for_line(r"new data is rejected\. \d+ bytes are available, and the node needs about \d+ free bytes")
         broker.wait_for_line("not ready: The disk is full")
         self.assertEqual(broker.ask("GET", "/ready")[0], 503)
         for _ in range(20):
@@ -76,6 +77,13 @@ class FullDisk(OnSmallDisk):
 
     def test_acks_are_taken_on_a_full_btrfs_which_copies_on_write(self):
         self.go_on_when_full("btrfs")
+
+    def test_root_can_use_the_reserved_blocks(self):
+        disk = self.mount("ext4", 512, mkfs_flags=["-m", "50"])
+        fill(disk)
+        broker = self.broker("--data-dir", disk / "data")
+        for _ in range(600):  # more than two segments
+            self.assertLess(broker.ask("POST", "/queues/demo/tasks", TASK)[0], 400)
 
 
 class SnapshotDoesNotFit(OnSmallDisk):
@@ -92,7 +100,7 @@ class SnapshotDoesNotFit(OnSmallDisk):
             if count == 30_000_000 // value_bytes:
                 fill(disk)
         for _ in range(2):
-            node.wait_for_line("a snapshot does not fit on the disk")
+            node.wait_for_line(r"a snapshot does not fit on the disk\. \d+ bytes are available")
             self.assertGreater(node.metrics()["lab_snapshots_abandoned_total"], 0)
             self.assertFalse(write(node, count))
             self.assertEqual(node.kill(), -9, node.lines[-5:])

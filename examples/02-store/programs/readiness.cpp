@@ -11,7 +11,9 @@ NotReady why_not_ready(const Heartbeat& own, bool is_founded) {
         "stop all nodes and start them with --new-cluster.");
   }
   if (own.disk_fault == DiskFault::full) {
-    return std::pair("disk_full", "The disk is full. Free some space; no restart is needed.");
+    return std::pair("disk_full",
+                     "The disk is full, or its free space is needed for the next snapshot. "
+                     "Free some space; the node's log says how much. No restart is needed.");
   }
   if (own.disk_fault == DiskFault::stalled) {
     return std::pair("disk_stalled",

@@ -126,9 +126,10 @@ Words words_of(const Raft& core, const Asked& asked, Refusal why) {
     case Refusal::invalid:
       return words_of_invalid(core, asked);
     case Refusal::no_room:
-      return {507,
-              "The leader's disk is full, or too many followers have full disks. Nothing was "
-              "changed. Reads still work; free some space and retry."};
+      return {
+          507,
+          "The leader's disk is full, or too many followers are full or unreachable. Nothing was "
+          "changed. Reads still work; free some space or restore those nodes, and retry."};
     case Refusal::session_expired:
       return {410,
               "This session has expired, or was not opened on this cluster; open a new one. This "

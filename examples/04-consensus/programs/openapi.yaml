@@ -445,7 +445,7 @@ components:
       description: The request timed out, or the leader changed. It may have taken effect, and still can.
       content: {application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}}
     NoRoom:
-      description: The leader's disk is full, or too many followers have full disks. Nothing was changed; reads still work.
+      description: The leader's disk is full, or too many followers are full or unreachable. Nothing was changed; reads still work.
       content: {application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}}
 
   schemas:

@@ -40,7 +40,7 @@ void Raft::step(const core::Now& now, const Input& input, Ready& ready) noexcept
              input);
   settle(now, out);
   drop_saved_entries(now);
-  if (snapshot_is_due()) save_snapshot(out);
+  if (snapshot_writer_.is_due(config_, commit_index_)) save_snapshot(out);
 }
 
 void Raft::on_start(const core::Now& now, const core::Start<Protocol>& start, Decisions& out) {
@@ -62,6 +62,7 @@ void Raft::on_start(const core::Now& now, const core::Start<Protocol>& start, De
 /// The snapshot, and what the log says behind it.
 void Raft::recover(const core::Recovered<Protocol>& recovered) {
   journal_.start(recovered);
+  snapshot_writer_ = SnapshotWriter(recovered.last_bulk);
   for (const Record& record : recovered.snapshot) take(record, {});
   commit_index_ = log_.base_index();
   last_applied_ = log_.base_index();

@@ -16,6 +16,9 @@
 // requests.cpp, sessions.cpp, membership.cpp, trial.cpp, transfer.cpp, health.cpp, removal.cpp,
 // rollback.cpp.
 //
+// These classes own their part of the state, and know nothing of Raft:
+//   SnapshotWriter     the snapshot that is being written to this node's disk
+//
 // What a message claims about this node's disk must be on the disk before it leaves. So a message
 // waits for the last write (say), but for what claims nothing (say_at_once): a leader sends its
 // entries while its own disk still writes them. A node also votes and appends for itself, and
@@ -35,13 +38,13 @@
 
 #include "core/contract.hpp"
 #include "core/journal.hpp"
-#include "core/log_growth.hpp"
 #include "core/prng.hpp"
 #include "log.hpp"
 #include "membership.hpp"
 #include "messages.hpp"
 #include "sessions.hpp"
 #include "snapshot.hpp"
+#include "snapshot_writer.hpp"
 
 namespace raft {
 
@@ -330,12 +333,9 @@ class Raft {
   bool covers_lost_entries(Index last_index, Term last_term) const;
 
   // snapshot.cpp
-  bool is_receiving() const;
-  bool snapshot_is_due() const;
   void on_room(const core::Room& room);
   void save_snapshot(Decisions& out);
-  void save_next_piece(Decisions& out);
-  void finish_saving();
+  void finish_saving(Index saved);
   void drop_saved_entries(const core::Now& now);
   void on_bulk_persisted(const core::Now& now, core::WriteSeq seq, Decisions& out);
   void send_snapshot(core::NodeId to, Decisions& out);
@@ -345,15 +345,9 @@ class Raft {
                             const SnapshotReceived& received, Decisions& out);
   void on_install_snapshot(const core::Now& now, core::NodeId from, const InstallSnapshot& piece,
                            Decisions& out);
-  void begin_receiving(const InstallSnapshot& piece, Decisions& out);
-  void receive(const InstallSnapshot& piece, Decisions& out);
-  void install(const core::Now& now, Decisions& out);
-  static void take(const SnapshotPart& part, SnapshotHead& head, Sessions& sessions,
-                   Machine& machine);
+  void install(const core::Now& now, SnapshotWriter::Received received, Decisions& out);
   Snapshot cut_snapshot() const;
   void preserve_snapshots(const Operation& operation);
-  std::vector<SnapshotPart> next_chunk(Snapshot& snapshot) const;
-  core::WriteSeq commit_bulk(core::WriteSeq covers, Decisions& out);
   core::WriteSeq write_of(Index index) const;
   void compact_log(Index index);
 
@@ -429,16 +423,13 @@ class Raft {
   // The disk.
   bool room_ = true;
   core::Instant synced_at_;  // when the log last finished a write, or had none pending
-  core::Journal<Protocol, Letter> journal_;
+  core::Journal<Protocol, Letter> journal_;     // of the log; snapshot_writer_ has the bulk lane
   std::map<Index, core::WriteSeq> written_at_;  // which write holds the entries from there on
 
   // Snapshots.
-  core::LogGrowth log_growth_;
-  std::uint64_t saved_bytes_ = 0;  // about, of the last
-  Index droppable_ = 0;            // entries up to here are saved, and can leave memory
-  core::Instant next_drop_;        // of more such entries
-  std::optional<Saving> saving_;
-  std::optional<Receiving> receiving_;
+  SnapshotWriter snapshot_writer_;
+  Index droppable_ = 0;      // entries up to here are saved, and can leave memory
+  core::Instant next_drop_;  // of more such entries
 };
 
 }  // namespace raft

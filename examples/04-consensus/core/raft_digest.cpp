@@ -1,5 +1,6 @@
 // The fingerprint of a node's whole state.
 #include "core/digest.hpp"
+#include "core/overloaded.hpp"
 #include "messages_wire.hpp"
 #include "raft.hpp"
 #include "wire/wire.hpp"
@@ -26,18 +27,6 @@ void add(core::Digest& digest, const Sending& sending) {
   digest.add(std::uint64_t{sending.heartbeats}).add(std::uint64_t{sending.is_probed});
 }
 
-void add(core::Digest& digest, const Saving& saving) {
-  digest.add(saving.snapshot.last_included_index).add(saving.covers);
-  digest.add(saving.bytes).add(saving.commit);
-}
-
-void add(core::Digest& digest, const Receiving& receiving) {
-  digest.add(receiving.term).add(wire::encode(receiving.head)).add(receiving.next_offset);
-  digest.add(receiving.bytes).add(receiving.commit);
-  receiving.machine.add_to(digest);
-  add(digest, receiving.sessions);
-}
-
 /// A template, because Raft::Progress is private.
 void add_progress(core::Digest& digest, const auto& progress) {
   digest.add(progress.next_index).add(progress.match_index).add(progress.round);
@@ -51,6 +40,31 @@ void add_progress(core::Digest& digest, const auto& progress) {
 }
 
 }  // namespace
+
+void SnapshotWriter::add_totals_to(core::Digest& digest) const {
+  log_growth_.add_to(digest.add(last_write_).add(saved_bytes_));
+}
+
+void SnapshotWriter::add_state_to(core::Digest& digest) const {
+  const auto add_saving = [&](const Saving& saving, core::WriteSeq commit) {
+    digest.add(saving.snapshot.last_included_index).add(saving.covers);
+    digest.add(saving.bytes).add(commit);
+  };
+  const auto add_receiving = [&](const Receiving& receiving, core::WriteSeq commit) {
+    digest.add(receiving.term).add(wire::encode(receiving.state.head)).add(receiving.next_offset);
+    digest.add(receiving.bytes).add(commit);
+    receiving.state.machine.add_to(digest);
+    add(digest, receiving.state.sessions);
+  };
+  std::visit(core::Overloaded{
+                 [](const Idle&) {},
+                 [&](const Saving& saving) { add_saving(saving, {}); },
+                 [&](const CommittingOwn& own) { add_saving(own.chunks, last_write_); },
+                 [&](const Receiving& receiving) { add_receiving(receiving, {}); },
+                 [&](const CommittingReceived& sent) { add_receiving(sent.chunks, last_write_); },
+             },
+             state_);
+}
 
 std::uint64_t Raft::digest() const {
   core::Digest digest;
@@ -116,10 +130,9 @@ std::uint64_t Raft::digest() const {
     digest.add(after).add(letter.to).add(wire::encode(letter.message));
   }
   for (const auto& [index, write] : written_at_) digest.add(index).add(write);
-  log_growth_.add_to(digest.add(journal_.last_bulk_write()).add(saved_bytes_));
+  snapshot_writer_.add_totals_to(digest);
   if (droppable_ > log_.base_index()) digest.add(droppable_).add(next_drop_);
-  if (saving_) add(digest, *saving_);
-  if (receiving_) add(digest, *receiving_);
+  snapshot_writer_.add_state_to(digest);
   return digest.value();
 }
 

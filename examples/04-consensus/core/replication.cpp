@@ -246,7 +246,7 @@ void Raft::commit(Index index, Decisions& out) {
 void Raft::apply_committed(Decisions& out) {
   while (last_applied_ < commit_index_) {
     const Entry& entry = log_.at(++last_applied_);
-    log_growth_.add(size_of(entry));
+    snapshot_writer_.count_applied(size_of(entry));
     answer_proposals(last_applied_, apply(last_applied_, entry.payload), out);
   }
 }

@@ -12,24 +12,15 @@
 #include <chrono>
 #include <iterator>
 
-#include "core/overloaded.hpp"
 #include "raft.hpp"
 
 namespace raft {
-
-namespace {
 
 std::uint64_t size_of(const SnapshotPart& part) {
   constexpr std::uint64_t about = 64;  // what surrounds it
   const MachinePart* of_machine = std::get_if<MachinePart>(&part);
   return about + (of_machine == nullptr ? 0 : size_of(of_machine->piece));
 }
-
-Record record_of(const SnapshotPart& part) {
-  return std::visit([](const auto& piece) { return Record(piece); }, part);
-}
-
-}  // namespace
 
 /// The state behind what has been applied.
 Snapshot Raft::cut_snapshot() const {
@@ -41,50 +32,34 @@ Snapshot Raft::cut_snapshot() const {
 }
 
 void Raft::preserve_snapshots(const Operation& operation) {
-  if (saving_) saving_->snapshot.scan.before_apply(machine_, operation);
+  snapshot_writer_.before_apply(machine_, operation);
   for (auto& [node, progress] : progress_) {
     if (progress.sending) progress.sending->snapshot.scan.before_apply(machine_, operation);
   }
 }
 
 /// As many parts as fit into a message: at least one, unless all were read.
-std::vector<SnapshotPart> Raft::next_chunk(Snapshot& snapshot) const {
+std::vector<SnapshotPart> next_chunk(Snapshot& snapshot, const Machine& machine,
+                                     std::uint64_t max_bytes) {
   std::deque<SnapshotPart>& parts = snapshot.parts;
   std::vector<SnapshotPart> chunk;
   std::uint64_t bytes = 0;
   while (!parts.empty()) {
     bytes += size_of(parts.front());
-    if (!chunk.empty() && bytes > config_.max_message_bytes) break;
+    if (!chunk.empty() && bytes > max_bytes) break;
     chunk.push_back(std::move(parts.front()));
     parts.pop_front();
     if (!parts.empty()) continue;
-    if (auto piece = snapshot.scan.next(machine_)) parts.push_back(MachinePart{std::move(*piece)});
+    if (auto piece = snapshot.scan.next(machine)) parts.push_back(MachinePart{std::move(*piece)});
   }
   return chunk;
 }
 
 // ---- To the own disk ----------------------------------------------------------------------------
 
-/// One that the log has overtaken is not needed any more, and its leader sends no more of it.
-bool Raft::is_receiving() const {
-  if (!receiving_) return false;
-  const bool disk_works = receiving_->commit != core::WriteSeq{};
-  return disk_works || receiving_->head.last_included_index > commit_index_;
-}
-
-/// When the log has grown by more than the last snapshot has, so what is written twice is bounded,
-/// and so is the disk.
-bool Raft::snapshot_is_due() const {
-  if (saving_ || is_receiving()) return false;
-  return log_growth_.is_snapshot_due(config_.snapshot_bytes + saved_bytes_);
-}
-
-/// If a received snapshot was abandoned, the leader's next chunk or probe restarts the transfer.
 void Raft::on_room(const core::Room& room) {
   room_ = room.available;
-  if (!log_growth_.on_room(room, journal_.last_bulk_write())) return;
-  saving_.reset();
-  receiving_.reset();
+  snapshot_writer_.on_room(room);
 }
 
 void Raft::save_snapshot(Decisions& out) {
@@ -92,34 +67,12 @@ void Raft::save_snapshot(Decisions& out) {
   // What a crash leaves of the log must begin with the first entry behind the snapshot.
   const core::WriteSeq covers =
       has_more ? core::WriteSeq{write_of(last_applied_ + 1).value - 1} : write_of(last_applied_);
-  receiving_.reset();
-  saving_ = Saving{cut_snapshot(), covers, 0, {}};
-  log_growth_.begin_snapshot();
-  journal_.write_bulk(core::WriteKind::begin, {}, out.ready);
-}
-
-/// The next piece, or, behind the last, what makes it count.
-void Raft::save_next_piece(Decisions& out) {
-  const std::vector<SnapshotPart> piece = next_chunk(saving_->snapshot);
-  if (piece.empty()) {
-    saving_->commit = commit_bulk(saving_->covers, out);
-    return;
-  }
-  std::vector<Record> records;
-  for (const SnapshotPart& part : piece) {
-    records.push_back(record_of(part));
-    saving_->bytes += size_of(part);
-  }
-  journal_.write_bulk(core::WriteKind::chunk, std::move(records), out.ready);
+  snapshot_writer_.begin_saving(cut_snapshot(), covers, out.ready);
 }
 
 /// A few entries stay for followers that are a little behind. Their size is limited as well as
 /// their number, because they stay in memory.
-void Raft::finish_saving() {
-  const Index saved = saving_->snapshot.last_included_index;
-  saved_bytes_ = saving_->bytes;
-  saving_.reset();
-  log_growth_.finish_snapshot();
+void Raft::finish_saving(Index saved) {
   constexpr std::uint64_t max_kept_bytes = 64 << 20;
   Index base = saved;
   std::uint64_t bytes = 0;
@@ -150,15 +103,13 @@ void Raft::drop_saved_entries(const core::Now& now) {
 }
 
 void Raft::on_bulk_persisted(const core::Now& now, core::WriteSeq seq, Decisions& out) {
-  if (saving_ && saving_->commit == seq) return finish_saving();
-  if (receiving_ && receiving_->commit == seq) return install(now, out);
-  if (saving_ && journal_.last_bulk_write() == seq) save_next_piece(out);
-}
-
-/// Term and vote may stand in the part of the log that is freed.
-core::WriteSeq Raft::commit_bulk(core::WriteSeq covers, Decisions& out) {
-  journal_.write_bulk(core::WriteKind::chunk, {TermAndVote{current_term_, voted_for_}}, out.ready);
-  return journal_.write_bulk(core::WriteKind::commit, {}, out.ready, covers);
+  SnapshotWriter::Finished finished =
+      snapshot_writer_.on_persisted(config_, seq, machine_, {current_term_, voted_for_}, out.ready);
+  if (const auto* saved = std::get_if<SnapshotWriter::Saved>(&finished)) {
+    finish_saving(saved->last_included_index);
+  } else if (auto* received = std::get_if<SnapshotWriter::Received>(&finished)) {
+    install(now, std::move(*received), out);
+  }
 }
 
 /// The write that holds the entry at `index`.
@@ -184,7 +135,8 @@ void Raft::send_snapshot(core::NodeId to, Decisions& out) {
   progress.in_flight.clear();
   progress.snapshot_index = last_applied_;
   progress.sending = Sending{cut_snapshot(), {}, 0, 0};
-  progress.sending->chunk = next_chunk(progress.sending->snapshot);
+  progress.sending->chunk =
+      next_chunk(progress.sending->snapshot, machine_, config_.max_message_bytes);
   send_piece(to, out);
 }
 
@@ -238,7 +190,7 @@ void Raft::on_snapshot_received(const core::Now& now, core::NodeId from,
   if (received.next_offset < end && sending.is_probed) return send_piece(from, out);
   if (received.next_offset < end || sending.snapshot.parts.empty()) return;
   sending.begin = end;
-  sending.chunk = next_chunk(sending.snapshot);
+  sending.chunk = next_chunk(sending.snapshot, machine_, config_.max_message_bytes);
   send_piece(from, out);
 }
 
@@ -252,64 +204,20 @@ void Raft::on_install_snapshot(const core::Now& now, core::NodeId from,
   follow(now, from, out);
   const Index index = piece.last_included_index;
   if (index <= commit_index_) return say(from, Appended{current_term_, index, 0}, out);
-  if (receiving_ && receiving_->commit != core::WriteSeq{}) return;  // the disk still works
-  const bool is_known =
-      receiving_ && receiving_->term == piece.term && receiving_->head.last_included_index == index;
-  if (!is_known) {
-    if (piece.offset > 0) return say(from, SnapshotReceived{current_term_, index, 0}, out);
-    begin_receiving(piece, out);
-  }
-  if (receiving_->next_offset == piece.offset) receive(piece, out);
-  const bool is_whole = receiving_->commit != core::WriteSeq{};
-  if (is_whole) return;  // Appended says so, when it is on disk
-  say(from, SnapshotReceived{current_term_, index, receiving_->next_offset}, out);
-}
-
-void Raft::begin_receiving(const InstallSnapshot& piece, Decisions& out) {
-  saving_.reset();
-  log_growth_.abandon_snapshot();
-  const SnapshotHead head{piece.last_included_index, piece.last_included_term, {}, 0};
-  receiving_ = Receiving{
-      piece.term, head, 0, Machine(config_.machine), Sessions(config_.max_sessions), 0, {}};
-  journal_.write_bulk(core::WriteKind::begin, {}, out.ready);
-}
-
-void Raft::receive(const InstallSnapshot& piece, Decisions& out) {
-  std::vector<Record> records;
-  for (const SnapshotPart& part : piece.parts) {
-    records.push_back(record_of(part));
-    receiving_->bytes += size_of(part);
-    take(part, receiving_->head, receiving_->sessions, receiving_->machine);
-  }
-  receiving_->next_offset += piece.parts.size();
-  journal_.write_bulk(core::WriteKind::chunk, std::move(records), out.ready);
-  if (!piece.done) return;
-  const SnapshotHead& head = receiving_->head;
-  const Index last = head.last_included_index;
-  const bool goes_on = last < log_.last_index() && log_.has(last, head.last_included_term);
+  const bool goes_on = index < log_.last_index() && log_.has(index, piece.last_included_term);
   const core::WriteSeq covers =
-      goes_on ? core::WriteSeq{write_of(last + 1).value - 1} : journal_.last_write();
-  receiving_->commit = commit_bulk(covers, out);
-}
-
-void Raft::take(const SnapshotPart& part, SnapshotHead& head, Sessions& sessions,
-                Machine& machine) {
-  std::visit(core::Overloaded{
-                 [&](const SnapshotHead& its_head) { head = its_head; },
-                 [&](const SessionState& state) { sessions.take(state); },
-                 [&](const MachinePart& of_machine) { machine.take(of_machine.piece); },
-             },
-             part);
+      goes_on ? core::WriteSeq{write_of(index + 1).value - 1} : journal_.last_write();
+  const std::optional<std::uint64_t> next_offset =
+      snapshot_writer_.receive(config_, piece, covers, {current_term_, voted_for_}, out.ready);
+  if (!next_offset) return;  // Appended says so, when it is on disk
+  say(from, SnapshotReceived{current_term_, index, *next_offset}, out);
 }
 
 /// It is on disk, and takes the place of the state and of the log (Figure 13, steps 6 to 8), unless
 /// the log has brought as much in the meantime.
-void Raft::install(const core::Now& now, Decisions& out) {
-  Receiving received = *std::exchange(receiving_, {});
+void Raft::install(const core::Now& now, SnapshotWriter::Received received, Decisions& out) {
   const SnapshotHead& head = received.head;
   const Index last = head.last_included_index;
-  log_growth_ = {};
-  saved_bytes_ = received.bytes;
   if (last > commit_index_) {
     if (log_.has(last, head.last_included_term)) {
       compact_log(last);

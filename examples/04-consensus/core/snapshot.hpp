@@ -9,7 +9,6 @@
 
 #include "machine.hpp"
 #include "messages.hpp"
-#include "sessions.hpp"
 
 namespace raft {
 
@@ -50,14 +49,6 @@ struct Snapshot {
   ScanOf<Machine> scan;
 };
 
-/// One that is being written to the disk, piece by piece.
-struct Saving {
-  Snapshot snapshot;
-  core::WriteSeq covers;  // of the log, when it is there
-  std::uint64_t bytes = 0;
-  core::WriteSeq commit;  // the write that makes it count; 0: not yet
-};
-
 /// One that is being sent to a follower.
 struct Sending {
   Snapshot snapshot;
@@ -67,15 +58,10 @@ struct Sending {
   bool is_probed = false;
 };
 
-/// One that comes from the leader, piece by piece.
-struct Receiving {
-  Term term;  // of the leader
-  SnapshotHead head;
-  std::uint64_t next_offset = 0;
-  Machine machine;
-  Sessions sessions;
-  std::uint64_t bytes = 0;
-  core::WriteSeq commit;  // as above
-};
+/// Approximately, in bytes.
+std::uint64_t size_of(const SnapshotPart& part);
+
+std::vector<SnapshotPart> next_chunk(Snapshot& snapshot, const Machine& machine,
+                                     std::uint64_t max_bytes);
 
 }  // namespace raft

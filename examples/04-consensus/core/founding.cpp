@@ -87,9 +87,7 @@ void Raft::hear_disk(const core::Now& now, core::NodeId from, core::DiskId disk)
   const auto [known, is_first] = disks_.insert({from, disk});
   if (is_first || known->second == disk) return;
   known->second = disk;
-  if (!progress_.contains(from)) return;
-  progress_.erase(from);
-  begin_progress(now, from);
+  if (progress_.contains(from)) begin_progress(now, from);
 }
 
 /// Whether the members go by another disk of this node: then it has no say.

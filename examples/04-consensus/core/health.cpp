@@ -40,37 +40,24 @@ void Raft::on_ping(const core::Now& now, core::NodeId from, const Ping& ping, De
   notify_if_not_member(from, out);
   Progress* progress = progress_of(now, from, ping.term);
   if (progress == nullptr || !ping.disk_full || ping.round > round_) return;
-  progress->full_until_round = std::max(progress->full_until_round, ping.round + 1);
-  if (should_pause(now, *progress)) progress->paused = true;
-}
-
-/// The nodes that have replied recently and have free disk space.
-std::set<core::NodeId> Raft::healthy_nodes(const core::Now& now) const {
-  std::set<core::NodeId> healthy;
-  for (const auto& [node, progress] : progress_) {
-    const bool is_healthy = !progress.is_full() && is_reachable(now, progress);
-    if (node == config_.self ? room_ : is_healthy) healthy.insert(node);
-  }
-  return healthy;
+  progress->report_full(ping.round);
+  if (should_pause(now, *progress)) progress->set_paused(true);
 }
 
 /// More entries would use up the follower's reserved space and stop it. It still gets them if no
 /// healthy quorum exists, unless it is far behind and other full followers can complete a quorum.
 bool Raft::should_pause(const core::Now& now, const Progress& progress) const {
   if (!progress.is_full()) return false;
-  if (is_quorum(healthy_nodes(now))) return true;
-  std::set<core::NodeId> up_to_date{config_.self};
-  for (const auto& [node, other] : progress_) {
-    if (other.match_index >= commit_index_ && is_reachable(now, other)) up_to_date.insert(node);
-  }
+  if (is_quorum(progress_.healthy(now.mono, room_))) return true;
+  const std::set<core::NodeId> up_to_date = progress_.reachable(now.mono, commit_index_);
+  const Index matched = progress.match_index();
   constexpr std::uint64_t max_lag_bytes = 8 << 20;
-  return is_quorum(up_to_date) && progress.match_index >= log_.base_index() &&
-         bytes_between(log_, progress.match_index, commit_index_, max_lag_bytes) >= max_lag_bytes;
+  return is_quorum(up_to_date) && matched >= log_.base_index() &&
+         bytes_between(log_, matched, commit_index_, max_lag_bytes) >= max_lag_bytes;
 }
 
 bool Raft::is_paused(core::NodeId node) const {
-  const auto found = progress_.find(node);
-  return found != progress_.end() && found->second.paused;
+  return progress_.contains(node) && progress_.at(node).is_paused();
 }
 
 /// The followers commit entries without the leader's disk, so clients are served while it waits.
@@ -89,7 +76,7 @@ bool Raft::is_disk_stalled(const core::Now& now) const {
 /// quorum, this node remains leader, because it can still serve reads.
 void Raft::check_disk(const core::Now& now, Decisions& out) {
   if (transfer_ || (room_ && !is_disk_stalled(now))) return;
-  std::set<core::NodeId> healthy = healthy_nodes(now);
+  std::set<core::NodeId> healthy = progress_.healthy(now.mono, room_);
   std::erase_if(healthy, [&](core::NodeId node) {
     return node == config_.self || !is_voter(members(), node) || match_index(node) < term_start_;
   });
@@ -103,13 +90,13 @@ void Raft::check_disk(const core::Now& now, Decisions& out) {
 /// A leader that steps down may have lost only its incoming messages. Its heartbeats have then
 /// delayed the election, so it asks the voter that went silent last to start one now.
 void Raft::prompt_election(const core::Now& now, Decisions& out) {
+  const std::set<core::NodeId> reachable = progress_.reachable(now.mono);
   std::vector<core::NodeId> silent;
   for (const core::Peer& voter : members().voters) {
-    if (voter.id == config_.self || is_reachable(now, progress_.at(voter.id))) continue;
-    silent.push_back(voter.id);
+    if (!reachable.contains(voter.id)) silent.push_back(voter.id);
   }
   if (silent.empty()) return;
-  const auto heard_at = [&](core::NodeId node) { return progress_.at(node).heard_at; };
+  const auto heard_at = [&](core::NodeId node) { return progress_.at(node).heard_at(); };
   say_at_once(std::ranges::max(silent, {}, heard_at), TimeoutNow{current_term_}, out);
 }
 

@@ -186,10 +186,7 @@ void Raft::adopt_members(const core::Now& now, Decisions& out) {
       known.insert(peer.id);
       if (!progress_.contains(peer.id)) begin_progress(now, peer.id);
     }
-    for (const auto& [node, progress] : progress_) {
-      if (!known.contains(node)) removed_at_[node] = now.mono;
-    }
-    std::erase_if(progress_, [&](const auto& entry) { return !known.contains(entry.first); });
+    for (const core::NodeId node : progress_.keep_only(known)) removed_at_[node] = now.mono;
   }
   out.ready.peers = std::move(peers);
   out.ready.cluster = members().cluster.value_or(core::ClusterId{});

@@ -65,18 +65,9 @@ bool Raft::is_disturbed_by(const core::Now& now, core::NodeId from,
   return may_ignore && !request.transfer && hears_a_leader(now);
 }
 
-/// The time in which others may have found another leader.
-bool Raft::is_reachable(const core::Now& now, const Progress& progress) const {
-  return now.mono < progress.heard_at + 2 * election_timeout();
-}
-
 void Raft::check_quorum(const core::Now& now, Decisions& out) {
   if (!config_.check_quorum) return;
-  std::set<core::NodeId> heard = {config_.self};
-  for (const auto& [node, progress] : progress_) {
-    if (is_reachable(now, progress)) heard.insert(node);
-  }
-  if (is_quorum(heard)) return;
+  if (is_quorum(progress_.reachable(now.mono))) return;
   prompt_election(now, out);
   leader_ = core::NodeId{};
   become_follower(now, out);

@@ -15,7 +15,8 @@ Raft::Raft(const Config& config, std::uint64_t seed)
       prng_(seed),
       machine_(config.machine),
       sessions_(config.max_sessions),
-      membership_({config.members, {}, {}}) {}
+      membership_({config.members, {}, {}}),
+      progress_(config) {}
 
 // ---- Inputs -------------------------------------------------------------------------------------
 
@@ -192,22 +193,8 @@ bool Raft::is_quorum(const std::set<core::NodeId>& nodes) const {
                              [&](const core::Peer& voter) { return nodes.contains(voter.id); });
 }
 
-/// The highest value that a majority has reached; while members change, each of the majorities.
-std::uint64_t Raft::reached_by_quorum(std::uint64_t Progress::* what) const {
-  const auto reached_by_majority = [&](const std::vector<core::Peer>& voters) {
-    std::vector<std::uint64_t> values;
-    for (const core::Peer& voter : voters) values.push_back(progress_.at(voter.id).*what);
-    std::ranges::stable_sort(values);
-    return values[(values.size() - 1) / 2];
-  };
-  const std::uint64_t reached = reached_by_majority(members().voters);
-  if (!is_joint(members())) return reached;
-  return std::min(reached, reached_by_majority(members().outgoing));
-}
-
 Index Raft::match_index(core::NodeId node) const {
-  const auto found = progress_.find(node);
-  return found == progress_.end() ? 0 : found->second.match_index;
+  return progress_.contains(node) ? progress_.at(node).match_index() : 0;
 }
 
 }  // namespace raft

@@ -18,6 +18,7 @@
 //
 // These classes own their part of the state, and know nothing of Raft:
 //   SnapshotWriter     the snapshot that is being written to this node's disk
+//   ProgressTracker    what a leader knows about each node
 //
 // What a message claims about this node's disk must be on the disk before it leaves. So a message
 // waits for the last write (say), but for what claims nothing (say_at_once): a leader sends its
@@ -42,6 +43,7 @@
 #include "log.hpp"
 #include "membership.hpp"
 #include "messages.hpp"
+#include "progress.hpp"
 #include "sessions.hpp"
 #include "snapshot.hpp"
 #include "snapshot_writer.hpp"
@@ -165,23 +167,6 @@ class Raft {
     core::Instant round_began;
   };
 
-  /// What the leader knows of one node's log, its own included.
-  struct Progress {
-    Index next_index = 0;
-    Index match_index = 0;
-    bool probing = false;                 // where the logs part is being found out
-    std::deque<Index> in_flight;          // the last entry of each message that is not answered
-    std::uint64_t round = 0;              // the last that it has answered
-    core::Instant heard_at;               // when it answered last
-    std::optional<Sending> sending;       // when it needs what is no longer in the log
-    std::optional<Index> snapshot_index;  // of the snapshot sent to it, until it has caught up
-    std::uint64_t match_round = 0;        // the leader's round when match_index last advanced
-    std::uint64_t full_until_round = 0;   // its disk counts as full until it answers this round
-    bool paused = false;                  // it gets heartbeats only
-
-    bool is_full() const { return round < full_until_round; }
-  };
-
   struct Letter {
     core::NodeId to;
     Message message;
@@ -229,7 +214,6 @@ class Raft {
   void on_pre_voted(const core::Now& now, core::NodeId from, const PreVoted& voted, Decisions& out);
   bool hears_a_leader(const core::Now& now) const;
   bool is_disturbed_by(const core::Now& now, core::NodeId from, const RequestVote& request) const;
-  bool is_reachable(const core::Now& now, const Progress& progress) const;
   void check_quorum(const core::Now& now, Decisions& out);
 
   // replication.cpp
@@ -314,7 +298,6 @@ class Raft {
   void watch_disk(const core::Now& now, const Input& input);
   void report_disk(const core::Now& now, const AppendEntries& request, Decisions& out);
   void on_ping(const core::Now& now, core::NodeId from, const Ping& ping, Decisions& out);
-  std::set<core::NodeId> healthy_nodes(const core::Now& now) const;
   bool should_pause(const core::Now& now, const Progress& progress) const;
   bool is_disk_stalled(const core::Now& now) const;
   void check_disk(const core::Now& now, Decisions& out);
@@ -359,7 +342,6 @@ class Raft {
   void recover(const core::Recovered<Protocol>& recovered);
   void take(const Record& record, core::WriteSeq written_by);
   bool is_quorum(const std::set<core::NodeId>& nodes) const;
-  std::uint64_t reached_by_quorum(std::uint64_t Progress::* what) const;
 
   // raft_invariants.cpp
   core::Violation check_log() const;
@@ -399,7 +381,7 @@ class Raft {
   std::set<core::NodeId> pre_votes_;
 
   // On leaders.
-  std::map<core::NodeId, Progress> progress_;  // next_index and match_index of Figure 2
+  ProgressTracker progress_;  // next_index and match_index of Figure 2
   /// The last commands that each node has forwarded in this term, a member still or not.
   std::map<core::NodeId, std::set<ForwardId>> seen_;
   core::Instant heartbeat_deadline_;

@@ -22,24 +22,21 @@ void add(core::Digest& digest, const Sessions& sessions) {
   for (const auto& [session, state] : sessions.all()) digest.add(wire::encode(state));
 }
 
-void add(core::Digest& digest, const Sending& sending) {
-  digest.add(sending.snapshot.last_included_index).add(sending.begin);
-  digest.add(std::uint64_t{sending.heartbeats}).add(std::uint64_t{sending.is_probed});
-}
-
-/// A template, because Raft::Progress is private.
-void add_progress(core::Digest& digest, const auto& progress) {
-  digest.add(progress.next_index).add(progress.match_index).add(progress.round);
-  digest.add(std::uint64_t{progress.probing}).add(progress.heard_at);
-  digest.add(progress.match_round)
-      .add(progress.full_until_round)
-      .add(std::uint64_t{progress.paused});
-  for (const Index last : progress.in_flight) digest.add(last);
-  if (progress.sending) add(digest, *progress.sending);
-  if (progress.snapshot_index) digest.add(*progress.snapshot_index);
-}
-
 }  // namespace
+
+void SnapshotSender::add_to(core::Digest& digest) const {
+  digest.add(last_included_index()).add(offset_);
+  digest.add(std::uint64_t{heartbeats_}).add(std::uint64_t{state_ == State::probe_sent});
+}
+
+void Progress::add_to(core::Digest& digest) const {
+  digest.add(next_index_).add(match_index_).add(round_);
+  digest.add(std::uint64_t{flow_ == Flow::probing}).add(heard_at_);
+  digest.add(match_round_).add(full_until_round_).add(std::uint64_t{is_paused()});
+  for (const Index last : in_flight_) digest.add(last);
+  if (sender_) sender_->add_to(digest);
+  if (snapshot_index_) digest.add(*snapshot_index_);
+}
 
 void SnapshotWriter::add_totals_to(core::Digest& digest) const {
   log_growth_.add_to(digest.add(last_write_).add(saved_bytes_));
@@ -91,7 +88,7 @@ std::uint64_t Raft::digest() const {
   for (const core::NodeId vote : pre_votes_) digest.add(vote);
   digest.add(disk_.value_or(core::DiskId{}));
   for (const auto& [node, disk] : disks_) digest.add(node).add(disk);
-  for (const auto& [node, progress] : progress_) add_progress(digest.add(node), progress);
+  for (const auto& [node, progress] : progress_) progress.add_to(digest.add(node));
   for (const auto& [node, seen] : seen_) {
     digest.add(node);
     for (const ForwardId& id : seen) add(digest, id);

@@ -40,16 +40,8 @@ core::Violation Raft::check_progress() const {
   if (progress_.empty() != (role_ != Role::leader))
     return "replication progress does not match the role";
   for (const auto& [node, progress] : progress_) {
-    const auto name = [id = node] { return "node " + std::to_string(id.value); };
-    if (progress.match_index >= progress.next_index)
-      return name() + "'s next_index is not above its match_index";
-    if (progress.match_index > log_.last_index())
-      return name() + "'s match_index is past the end of the log";
-    if (progress.next_index > log_.last_index() + 1)
-      return name() + "'s next_index is past the end of the log";
-    if (progress.in_flight.size() > config_.max_in_flight)
-      return name() + " has too many messages in flight";
-    if (progress.round > round_) return name() + " acknowledged a future heartbeat round";
+    const core::Violation violation = progress.check(config_, log_, round_);
+    if (violation) return "node " + std::to_string(node.value) + *violation;
   }
   return {};
 }

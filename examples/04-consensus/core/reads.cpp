@@ -32,20 +32,20 @@ void Raft::read(const core::Now& now, const Caller& caller, const ClientQuery& q
 
 /// Each message to a follower carries the round's number, and so does its answer.
 void Raft::begin_round(const core::Now& now, Decisions& out) {
-  progress_.at(config_.self).round = ++round_;
+  progress_.at(config_.self).confirm_round(++round_);
   ask_for_lease(now);
   for (Read& read : reads_) {
     if (read.round == 0) read.round = round_;
   }
   for (const auto& [node, progress] : progress_) {
-    if (node != config_.self) send(node, progress.next_index - 1, {}, out);
+    if (node != config_.self) send(node, progress.next_index() - 1, {}, out);
   }
   serve_reads(now, out);
 }
 
 void Raft::serve_reads(const core::Now& now, Decisions& out) {
   if (reads_.empty() && lease_round_ == 0) return;
-  const std::uint64_t confirmed = reached_by_quorum(&Progress::round);
+  const std::uint64_t confirmed = progress_.reached_by_quorum(members(), &Progress::round);
   renew_lease(confirmed);
   while (!reads_.empty()) {
     const Read& read = reads_.front();

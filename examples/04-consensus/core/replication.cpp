@@ -121,29 +121,25 @@ void Raft::send_heartbeats(const core::Now& now, Decisions& out) {
 /// would be stale by the time it returns.
 void Raft::send_to_all(Decisions& out) {
   for (const auto& [node, progress] : progress_) {
-    if (node != config_.self && progress.next_index > log_.base_index()) send_entries(node, out);
+    if (node != config_.self && progress.next_index() > log_.base_index()) send_entries(node, out);
   }
 }
 
 void Raft::begin_progress(const core::Now& now, core::NodeId node) {
-  Progress& progress = progress_[node];
-  progress.next_index = log_.last_index() + 1;
-  progress.heard_at = now.mono;
+  progress_.restart(node, log_.last_index() + 1, now.mono);
 }
 
 /// As many messages as may be on their way, without waiting for the answers. While they are,
 /// entries gather for the next.
 void Raft::send_entries(core::NodeId to, Decisions& out) {
   Progress& progress = progress_.at(to);
-  if (progress.next_index <= log_.base_index()) return send_snapshot(to, out);
-  while (!progress.probing && !progress.paused &&
-         progress.in_flight.size() < config_.max_in_flight) {
-    std::vector<Entry> entries = next_batch(progress.next_index);
+  if (progress.next_index() <= log_.base_index()) return send_snapshot(to, out);
+  while (progress.may_send(config_.max_in_flight)) {
+    std::vector<Entry> entries = next_batch(progress.next_index());
     if (entries.empty()) return;
-    const Index prev_log_index = progress.next_index - 1;
-    progress.next_index += entries.size();
+    const Index prev_log_index = progress.next_index() - 1;
+    progress.record_sent(entries.size());
     send(to, prev_log_index, std::move(entries), out);
-    progress.in_flight.push_back(progress.next_index - 1);
   }
 }
 
@@ -171,12 +167,12 @@ std::vector<Entry> Raft::next_batch(Index first) const {
 }
 
 /// What is known of a node, when this one leads in `term`.
-Raft::Progress* Raft::progress_of(const core::Now& now, core::NodeId node, Term term) {
+Progress* Raft::progress_of(const core::Now& now, core::NodeId node, Term term) {
   if (role_ != Role::leader || term != current_term_) return nullptr;
-  const auto found = progress_.find(node);
-  if (found == progress_.end()) return nullptr;
-  found->second.heard_at = now.mono;
-  return &found->second;
+  if (!progress_.contains(node)) return nullptr;
+  Progress& progress = progress_.at(node);
+  progress.hear(now.mono);
+  return &progress;
 }
 
 void Raft::on_appended(const core::Now& now, core::NodeId from, const Appended& appended,
@@ -185,17 +181,8 @@ void Raft::on_appended(const core::Now& now, core::NodeId from, const Appended& 
   Progress* progress = progress_of(now, from, appended.term);
   if (progress == nullptr) return;
   if (appended.match_index > log_.last_index() || appended.round > round_) return;
-  if (appended.match_index > progress->match_index) progress->match_round = round_;
-  progress->round = std::max(progress->round, appended.round);
-  progress->match_index = std::max(progress->match_index, appended.match_index);
-  progress->next_index = std::max(progress->next_index, progress->match_index + 1);
-  progress->probing = false;
-  progress->paused = should_pause(now, *progress);
-  std::deque<Index>& in_flight = progress->in_flight;
-  while (!in_flight.empty() && in_flight.front() <= progress->match_index) in_flight.pop_front();
-  std::optional<Sending>& sending = progress->sending;
-  if (sending && progress->match_index >= sending->snapshot.last_included_index) sending.reset();
-  if (progress->match_index >= commit_index_) progress->snapshot_index.reset();
+  progress->acknowledge(appended, round_, commit_index_);
+  progress->set_paused(should_pause(now, *progress));
   advance_commit(now, out);
   if (role_ != Role::leader) return;  // its last deed was to commit that it is no member
   serve_reads(now, out);
@@ -213,18 +200,12 @@ void Raft::on_mismatch(const core::Now& now, core::NodeId from, const Mismatch& 
   Progress* progress = progress_of(now, from, mismatch.term);
   if (progress == nullptr || mismatch.round > round_) return;
   detect_rollback(now, from, mismatch, out);
-  progress->round = std::max(progress->round, mismatch.round);
+  progress->confirm_round(mismatch.round);
   serve_reads(now, out);
   // An answer to a message of long ago tells nothing new.
-  const bool is_old = mismatch.prev_log_index <= progress->match_index ||
-                      (progress->probing && mismatch.prev_log_index + 1 != progress->next_index);
-  if (is_old) return;
-  const Index agreed = log_.last_not_above(mismatch.hint_index, mismatch.hint_term);
-  progress->next_index = std::max(progress->match_index, agreed) + 1;
-  progress->probing = true;
-  progress->in_flight.clear();
-  if (progress->next_index <= log_.base_index()) return send_snapshot(from, out);
-  send(from, progress->next_index - 1, {}, out);
+  if (!progress->back_up(mismatch, log_)) return;
+  if (progress->next_index() <= log_.base_index()) return send_snapshot(from, out);
+  send(from, progress->next_index() - 1, {}, out);
 }
 
 // ---- What is committed --------------------------------------------------------------------------
@@ -232,7 +213,7 @@ void Raft::on_mismatch(const core::Now& now, core::NodeId from, const Mismatch& 
 /// An entry of an older term may be overwritten although most nodes have it (Figure 8). One of this
 /// term, on most disks, can not; and all that stands before it is committed with it.
 void Raft::advance_commit(const core::Now& now, Decisions& out) {
-  const Index reached = reached_by_quorum(&Progress::match_index);
+  const Index reached = progress_.reached_by_quorum(members(), &Progress::match_index);
   if (reached <= commit_index_ || log_.term_at(reached) != current_term_) return;
   commit(reached, out);
   complete_change(now, out);

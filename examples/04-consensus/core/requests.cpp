@@ -44,8 +44,7 @@ std::optional<Refusal> Raft::refusal_of(const core::Now& now, const Command& com
   if (!grows || role_ != Role::leader) return {};
   if (!room_) return Refusal::no_room;
   // If the quorum needs a full follower, new data would take the space of that follower's snapshot.
-  const auto is_full = [](const auto& node) { return node.second.is_full(); };
-  if (std::ranges::none_of(progress_, is_full) || is_quorum(healthy_nodes(now))) return {};
+  if (!progress_.has_full_follower() || is_quorum(progress_.healthy(now.mono, room_))) return {};
   return Refusal::no_room;
 }
 

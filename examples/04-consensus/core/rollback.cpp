@@ -11,15 +11,12 @@
 
 namespace raft {
 
-/// A delayed Mismatch can also report a log shorter than match_index, but not in reply to a round
-/// that began after match_index was acknowledged.
 void Raft::detect_rollback(const core::Now& now, core::NodeId from, const Mismatch& mismatch,
                            Decisions& out) {
-  Progress& progress = progress_.at(from);
-  if (mismatch.hint_index >= progress.match_index || mismatch.round <= progress.match_round) return;
-  const Index lost = std::max(progress.match_index, log_.base_index());
+  const Progress& progress = progress_.at(from);
+  if (!progress.has_lost_entries(mismatch)) return;
+  const Index lost = std::max(progress.match_index(), log_.base_index());
   say_at_once(from, RolledBack{log_.term_at(lost), lost}, out);
-  progress = {};
   begin_progress(now, from);
   seen_.erase(from);  // its incarnation was rolled back, too
 }

@@ -34,7 +34,7 @@ Snapshot Raft::cut_snapshot() const {
 void Raft::preserve_snapshots(const Operation& operation) {
   snapshot_writer_.before_apply(machine_, operation);
   for (auto& [node, progress] : progress_) {
-    if (progress.sending) progress.sending->snapshot.scan.before_apply(machine_, operation);
+    if (SnapshotSender* sender = progress.sender()) sender->before_apply(machine_, operation);
   }
 }
 
@@ -92,11 +92,10 @@ void Raft::drop_saved_entries(const core::Now& now) {
   if (droppable_ <= base || now.mono < next_drop_) return;
   Index last = std::min(droppable_, base + batch);
   for (const auto& [node, progress] : progress_) {
-    if (!progress.snapshot_index) continue;
-    const Index covered = std::max(*progress.snapshot_index, progress.match_index);
-    if (covered < base || covered >= last) continue;
-    const std::uint64_t extra_bytes = log_.bytes_after(covered) - log_.bytes_after(droppable_);
-    if (extra_bytes <= max_catch_up_bytes(config_)) last = covered;
+    const std::optional<Index> covered = progress.catches_up_from();
+    if (!covered || *covered < base || *covered >= last) continue;
+    const std::uint64_t extra_bytes = log_.bytes_after(*covered) - log_.bytes_after(droppable_);
+    if (extra_bytes <= max_catch_up_bytes(config_)) last = *covered;
   }
   if (last == base + batch) next_drop_ = now.mono + between_batches;
   compact_log(last);
@@ -131,47 +130,24 @@ void Raft::compact_log(Index index) {
 /// Each follower gets a snapshot of its own, with one chunk in flight.
 void Raft::send_snapshot(core::NodeId to, Decisions& out) {
   Progress& progress = progress_.at(to);
-  if (progress.sending || progress.paused) return;
-  progress.in_flight.clear();
-  progress.snapshot_index = last_applied_;
-  progress.sending = Sending{cut_snapshot(), {}, 0, 0};
-  progress.sending->chunk =
-      next_chunk(progress.sending->snapshot, machine_, config_.max_message_bytes);
+  if (progress.sender() != nullptr || progress.is_paused()) return;
+  progress.start_snapshot(SnapshotSender(config_, cut_snapshot(), machine_));
   send_piece(to, out);
 }
 
 void Raft::send_piece(core::NodeId to, Decisions& out) {
-  Sending& sending = *progress_.at(to).sending;
-  const Snapshot& snapshot = sending.snapshot;
-  sending.heartbeats = 0;
-  sending.is_probed = false;
-  out.ready.messages.push_back(
-      {to, core::Lane::bulk,
-       InstallSnapshot{current_term_, snapshot.last_included_index, snapshot.last_included_term,
-                       sending.begin, snapshot.parts.empty(), sending.chunk}});
+  SnapshotSender& sender = *progress_.at(to).sender();
+  out.ready.messages.push_back({to, core::Lane::bulk, sender.send_chunk(current_term_)});
 }
 
-/// An unacknowledged chunk may be lost, or still crossing a slow link, where a copy would delay the
-/// next chunk. So the leader sends a probe behind it: an empty chunk that fits at no offset. The
-/// follower's reply says whether the chunk has arrived.
-///
 /// A transfer to a silent follower is abandoned, because its scan would save more and more values.
 void Raft::probe_transfers(const core::Now& now, Decisions& out) {
-  const std::uint32_t interval = config_.election_timeout_ms / config_.heartbeat_ms;
   for (auto& [node, progress] : progress_) {
-    if (now.mono >= progress.heard_at + 10 * election_timeout()) progress.sending.reset();
-    if (!progress.sending || ++progress.sending->heartbeats <= interval) continue;
-    Sending& sending = *progress.sending;
-    sending.heartbeats = 0;
-    sending.is_probed = true;
-    const Snapshot& snapshot = sending.snapshot;
-    out.ready.messages.push_back({node, core::Lane::bulk,
-                                  InstallSnapshot{current_term_,
-                                                  snapshot.last_included_index,
-                                                  snapshot.last_included_term,
-                                                  sending.begin + sending.chunk.size() + 1,
-                                                  false,
-                                                  {}}});
+    if (now.mono >= progress.heard_at() + 10 * election_timeout()) progress.stop_snapshot();
+    if (progress.sender() == nullptr) continue;
+    if (auto probe = progress.sender()->on_heartbeat(config_, current_term_)) {
+      out.ready.messages.push_back({node, core::Lane::bulk, std::move(*probe)});
+    }
   }
 }
 
@@ -179,19 +155,12 @@ void Raft::on_snapshot_received(const core::Now& now, core::NodeId from,
                                 const SnapshotReceived& received, Decisions& out) {
   see_term(now, received.term, out);
   Progress* progress = progress_of(now, from, received.term);
-  if (progress == nullptr || !progress->sending) return;
-  Sending& sending = *progress->sending;
-  if (sending.snapshot.last_included_index != received.last_included_index) return;
-  if (received.next_offset < sending.begin) {  // it has lost chunks, and a scan cannot go back
-    progress->sending.reset();
-    return send_snapshot(from, out);
-  }
-  const std::uint64_t end = sending.begin + sending.chunk.size();
-  if (received.next_offset < end && sending.is_probed) return send_piece(from, out);
-  if (received.next_offset < end || sending.snapshot.parts.empty()) return;
-  sending.begin = end;
-  sending.chunk = next_chunk(sending.snapshot, machine_, config_.max_message_bytes);
-  send_piece(from, out);
+  if (progress == nullptr || progress->sender() == nullptr) return;
+  const SnapshotSender::Next next = progress->sender()->on_received(config_, received, machine_);
+  if (next == SnapshotSender::Next::send_chunk) send_piece(from, out);
+  if (next != SnapshotSender::Next::start_over) return;
+  progress->stop_snapshot();
+  send_snapshot(from, out);
 }
 
 // ---- The follower -------------------------------------------------------------------------------
@@ -228,7 +197,7 @@ void Raft::install(const core::Now& now, SnapshotWriter::Received received, Deci
       adopt_members(now, out);
     }
     // This node may have been elected meanwhile, and its scans cannot outlive their state machine.
-    for (auto& [node, progress] : progress_) progress.sending.reset();
+    for (auto& [node, progress] : progress_) progress.stop_snapshot();
     machine_ = std::move(received.machine);
     sessions_ = std::move(received.sessions);
     commit_index_ = last;

@@ -49,15 +49,6 @@ struct Snapshot {
   ScanOf<Machine> scan;
 };
 
-/// One that is being sent to a follower.
-struct Sending {
-  Snapshot snapshot;
-  std::vector<SnapshotPart> chunk;  // in flight
-  std::uint64_t begin = 0;          // of the parts that are on their way
-  std::uint32_t heartbeats = 0;     // since they, or the last probe, were sent
-  bool is_probed = false;
-};
-
 /// Approximately, in bytes.
 std::uint64_t size_of(const SnapshotPart& part);
 

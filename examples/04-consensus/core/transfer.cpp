@@ -21,8 +21,7 @@ void Raft::transfer(const core::Now& now, const Caller& caller, const TransferLe
 /// When the other has everything it wins the election, for its log is as long as any.
 void Raft::hand_over(Decisions& out) {
   if (!transfer_ || transfer_->told) return;
-  const auto progress = progress_.find(transfer_->to);
-  if (progress == progress_.end() || progress->second.match_index < log_.last_index()) return;
+  if (match_index(transfer_->to) < log_.last_index()) return;
   transfer_->told = true;
   lease_lost_ = true;
   say_at_once(transfer_->to, TimeoutNow{current_term_}, out);

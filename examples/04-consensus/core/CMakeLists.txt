@@ -3,8 +3,7 @@ lab_core(raft_core
   SOURCES raft.cpp founding.cpp election.cpp prevote.cpp replication.cpp snapshot.cpp
           membership.cpp trial.cpp transfer.cpp sound.cpp reads.cpp requests.cpp sessions.cpp log.cpp kv.cpp
           health.cpp removal.cpp rollback.cpp
-          snapshot_writer.cpp
-          progress.cpp snapshot_sender.cpp
+          snapshot_writer.cpp progress.cpp snapshot_sender.cpp waiting_requests.cpp
           raft_digest.cpp raft_invariants.cpp client.cpp client_digest.cpp
   USES core wire)
 # Which state machine it replicates: the one that machine.hpp in this folder names.

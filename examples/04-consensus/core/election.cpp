@@ -18,7 +18,7 @@ void Raft::enter_term(Term term, core::NodeId voted_for, Decisions& out) {
   voted_for_ = voted_for;
   leader_ = core::NodeId{};
   out.records.push_back(TermAndVote{current_term_, voted_for_});
-  end_forwards(out);
+  waiting_.abandon_forwards(out.ready);
 }
 
 /// A follower's timer runs on: a candidate that gets no vote must not keep it from standing itself.
@@ -29,7 +29,7 @@ void Raft::become_follower(const core::Now& now, Decisions& out) {
   pre_votes_.clear();
   progress_.clear();
   seen_.clear();
-  refuse_reads(out);
+  waiting_.reject_reads(out.ready);
   end_transfer(Done{}, out);
   if (trial_) answer(trial_->caller, Refused{Refusal::no_leader}, out);
   end_trial(now, out);

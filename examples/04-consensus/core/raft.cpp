@@ -16,7 +16,8 @@ Raft::Raft(const Config& config, std::uint64_t seed)
       machine_(config.machine),
       sessions_(config.max_sessions),
       membership_({config.members, {}, {}}),
-      progress_(config) {}
+      progress_(config),
+      waiting_(config) {}
 
 // ---- Inputs -------------------------------------------------------------------------------------
 
@@ -51,8 +52,9 @@ void Raft::on_start(const core::Now& now, const core::Start<Protocol>& start, De
   const std::uint64_t disk = disk_.value_or(core::DiskId{}).value;
   incarnation_ = disk << 32 | start.incarnation;
   // A restored backup repeats an incarnation, and the leader would drop its requests as duplicates.
-  last_forward_ =
+  const auto last_forward =
       static_cast<std::uint64_t>(std::max<std::int64_t>(now.wall.time_since_epoch().count(), 0));
+  waiting_ = WaitingRequests(config_, last_forward);
   recover(start.recovered);
   if (config_.alone && is_founded()) go_on_alone(now, out);
   adopt_members(now, out);
@@ -121,12 +123,9 @@ void Raft::on_request(const core::Now& now, const core::Request<Protocol>& reque
 /// What the client asked for is done all the same; only its answers have nowhere to go.
 void Raft::on_closed(const core::Now& now, core::SessionId session, Decisions& out) {
   const auto is_its = [&](const Caller& caller) {
-    const Client* client = std::get_if<Client>(&caller);
-    return client != nullptr && client->session == session;
+    return WaitingRequests::belongs_to(caller, session);
   };
-  std::erase_if(proposals_, [&](const auto& entry) { return is_its(entry.second.caller); });
-  std::erase_if(reads_, [&](const Read& read) { return is_its(read.caller); });
-  std::erase_if(pending_, [&](const auto& entry) { return is_its(entry.second.client); });
+  waiting_.forget_client(session);
   if (transfer_ && transfer_->caller && is_its(*transfer_->caller)) transfer_->caller.reset();
   if (trial_ && is_its(trial_->caller)) end_trial(now, out);
 }
@@ -137,7 +136,7 @@ void Raft::on_persisted(const core::Now& now, const core::Persisted& persisted, 
 }
 
 void Raft::on_timeout(const core::Now& now, Decisions& out) {
-  give_up_waiting(now, out);
+  waiting_.expire(now.mono, out.ready);
   if (role_ == Role::leader) {
     give_up_trial(now, out);
     if (now.mono >= heartbeat_deadline_) send_heartbeats(now, out);
@@ -152,7 +151,7 @@ void Raft::on_timeout(const core::Now& now, Decisions& out) {
 std::optional<core::Instant> Raft::next_timeout() const {
   if (incarnation_ == 0) return {};
   const core::Instant next = role_ == Role::leader ? heartbeat_deadline_ : election_deadline_;
-  return patience_deadline_ ? std::min(next, *patience_deadline_) : next;
+  return std::min(next, waiting_.next_timeout().value_or(next));
 }
 
 // ---- The disk before the word -------------------------------------------------------------------

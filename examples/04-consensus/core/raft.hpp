@@ -19,6 +19,7 @@
 // These classes own their part of the state, and know nothing of Raft:
 //   SnapshotWriter     the snapshot that is being written to this node's disk
 //   ProgressTracker    what a leader knows about each node
+//   WaitingRequests    the requests that have no response yet
 //
 // What a message claims about this node's disk must be on the disk before it leaves. So a message
 // waits for the last write (say), but for what claims nothing (say_at_once): a leader sends its
@@ -28,7 +29,6 @@
 
 #include <chrono>
 #include <cstdint>
-#include <deque>
 #include <map>
 #include <optional>
 #include <set>
@@ -47,6 +47,7 @@
 #include "sessions.hpp"
 #include "snapshot.hpp"
 #include "snapshot_writer.hpp"
+#include "waiting_requests.hpp"
 
 namespace raft {
 
@@ -70,7 +71,7 @@ class Raft {
 
   // The state, for those who show or judge it.
   const Config& config() const { return config_; }
-  std::uint64_t pending_requests() const { return waiting(); }
+  std::uint64_t pending_requests() const { return waiting_.size(); }
   core::NodeId self() const { return config_.self; }
   std::uint64_t incarnation() const { return incarnation_; }
   Role role() const { return role_; }
@@ -111,43 +112,9 @@ class Raft {
   }
 
  private:
-  /// A client of this node.
-  struct Client {
-    core::SessionId session;
-    core::RequestId request;
-  };
-
-  /// A node that forwarded a client's command.
-  struct Forwarder {
-    core::NodeId node;
-    ForwardId id;
-  };
-
-  using Caller = std::variant<Client, Forwarder>;
-
-  /// A change that stands in the log and is not committed yet.
-  struct Proposal {
-    Caller caller;
-    core::Instant until;
-  };
-
-  /// A question that waits until this node knows that it is still the leader, and has applied
-  /// enough.
-  struct Read {
-    Caller caller;
-    Query query;
-    Index read_index = 0;
-    std::uint64_t round = 0;  // that confirms it; 0: not begun
-    core::Instant until;
-  };
-
-  /// A command that was forwarded to the leader.
-  struct Pending {
-    Client client;
-    bool changes = false;    // and does not only read
-    bool transfers = false;  // the leadership
-    core::Instant until;
-  };
+  using Client = WaitingRequests::Client;
+  using Forwarder = WaitingRequests::Forwarder;
+  using Caller = WaitingRequests::Caller;
 
   /// The leadership is on its way to another node.
   struct Transfer {
@@ -248,21 +215,13 @@ class Raft {
   void forward(const core::Now& now, const Client& client, const Command& command, Decisions& out);
   void on_forward(const core::Now& now, core::NodeId from, const Forward& forward, Decisions& out);
   void on_forwarded(const Forwarded& forwarded, Decisions& out);
-  void end_forwards(Decisions& out);
-  void answer_proposals(Index index, const Result& result, Decisions& out);
-  void forget_proposals(Decisions& out);
   void answer(const Caller& caller, const Result& result, Decisions& out);
-  static Result without_answer(const Pending& pending);
-  core::Instant patience(const core::Now& now);
-  void give_up_waiting(const core::Now& now, Decisions& out);
   std::optional<Refusal> refusal_of(const core::Now& now, const Command& command) const;
-  std::size_t waiting() const { return proposals_.size() + reads_.size() + pending_.size(); }
 
   // reads.cpp
   void read(const core::Now& now, const Caller& caller, const ClientQuery& query, Decisions& out);
   void begin_round(const core::Now& now, Decisions& out);
   void serve_reads(const core::Now& now, Decisions& out);
-  void refuse_reads(Decisions& out);
   bool has_lease(const core::Now& now) const;
   void ask_for_lease(const core::Now& now);
   void renew_lease(std::uint64_t confirmed);
@@ -385,9 +344,8 @@ class Raft {
   /// The last commands that each node has forwarded in this term, a member still or not.
   std::map<core::NodeId, std::set<ForwardId>> seen_;
   core::Instant heartbeat_deadline_;
-  Index term_start_ = 0;     // the first entry of its term
-  std::uint64_t round_ = 0;  // of messages to all followers: see reads.cpp
-  std::deque<Read> reads_;
+  Index term_start_ = 0;           // the first entry of its term
+  std::uint64_t round_ = 0;        // of messages to all followers: see reads.cpp
   std::uint64_t lease_round_ = 0;  // that will renew the lease; 0: none is under way
   core::Instant lease_asked_at_;   // when it was begun
   core::Instant lease_until_;
@@ -397,10 +355,7 @@ class Raft {
   std::map<core::NodeId, core::Instant> removed_at_;  // nodes to notify of their removal
 
   // Whoever waits for an answer.
-  std::map<std::pair<Index, Term>, Proposal> proposals_;  // outlive the leadership
-  std::map<std::uint64_t, Pending> pending_;              // by the number of their ForwardId
-  std::uint64_t last_forward_ = 0;
-  std::optional<core::Instant> patience_deadline_;  // when to look whose time is over
+  WaitingRequests waiting_;
 
   // The disk.
   bool room_ = true;

@@ -22,6 +22,17 @@ void add(core::Digest& digest, const Sessions& sessions) {
   for (const auto& [session, state] : sessions.all()) digest.add(wire::encode(state));
 }
 
+void add(core::Digest& digest, const WaitingRequests::Caller& caller) {
+  digest.add(std::uint64_t{caller.index()});
+  if (const auto* client = std::get_if<WaitingRequests::Client>(&caller)) {
+    digest.add(client->session).add(client->request);
+  } else {
+    const auto& forwarder = std::get<WaitingRequests::Forwarder>(caller);
+    digest.add(forwarder.node);
+    add(digest, forwarder.id);
+  }
+}
+
 }  // namespace
 
 void SnapshotSender::add_to(core::Digest& digest) const {
@@ -63,18 +74,27 @@ void SnapshotWriter::add_state_to(core::Digest& digest) const {
              state_);
 }
 
+void WaitingRequests::add_to(core::Digest& digest) const {
+  for (const Read& read : reads_) {
+    add(digest, read.caller);
+    digest.add(wire::encode(read.query)).add(read.read_index);
+    digest.add(read.round.value_or(0)).add(read.deadline);
+  }
+  for (const auto& [place, proposal] : proposals_) {
+    digest.add(place.first).add(place.second).add(proposal.deadline);
+    add(digest, proposal.caller);
+  }
+  for (const auto& [number, forward] : forwards_) {
+    digest.add(number).add(forward.deadline);
+    digest.add(std::uint64_t{forward.kind != Forwarding::Kind::read});
+    digest.add(std::uint64_t{forward.kind == Forwarding::Kind::leadership_transfer});
+    add(digest, Caller(forward.client));
+  }
+  digest.add(last_forward_).add(next_timeout_.value_or(core::Instant()));
+}
+
 std::uint64_t Raft::digest() const {
   core::Digest digest;
-  const auto add_caller = [&](const Caller& caller) {
-    digest.add(std::uint64_t{caller.index()});
-    if (const Client* client = std::get_if<Client>(&caller)) {
-      digest.add(client->session).add(client->request);
-    } else {
-      const Forwarder& forwarder = std::get<Forwarder>(caller);
-      digest.add(forwarder.node);
-      add(digest, forwarder.id);
-    }
-  };
   digest.add(prng_.state()).add(incarnation_).add(current_term_).add(voted_for_);
   add(digest, log_);
   digest.add(commit_index_).add(last_applied_);
@@ -101,27 +121,14 @@ std::uint64_t Raft::digest() const {
   digest.add(lease_round_).add(lease_asked_at_).add(lease_until_).add(std::uint64_t{lease_lost_});
   if (transfer_) {
     digest.add(transfer_->to).add(transfer_->until).add(std::uint64_t{transfer_->told});
-    if (transfer_->caller) add_caller(*transfer_->caller);
+    if (transfer_->caller) add(digest, *transfer_->caller);
   }
   if (trial_) {
-    add_caller(trial_->caller);
+    add(digest, trial_->caller);
     digest.add(wire::encode(trial_->change)).add(trial_->until).add(trial_->goal);
     digest.add(trial_->round_began);
   }
-  for (const Read& read : reads_) {
-    add_caller(read.caller);
-    digest.add(wire::encode(read.query)).add(read.read_index).add(read.round).add(read.until);
-  }
-  for (const auto& [place, proposal] : proposals_) {
-    digest.add(place.first).add(place.second).add(proposal.until);
-    add_caller(proposal.caller);
-  }
-  for (const auto& [number, pending] : pending_) {
-    digest.add(number).add(pending.until).add(std::uint64_t{pending.changes});
-    digest.add(std::uint64_t{pending.transfers});
-    add_caller(pending.client);
-  }
-  digest.add(last_forward_).add(patience_deadline_.value_or(core::Instant()));
+  waiting_.add_to(digest);
   digest.add(std::uint64_t{room_}).add(journal_.last_write()).add(journal_.last_persisted());
   for (const auto& [after, letter] : journal_.held()) {
     digest.add(after).add(letter.to).add(wire::encode(letter.message));

@@ -13,7 +13,7 @@ core::Violation Raft::check_invariants(bool full) const {
   if (last_applied_ != commit_index_) return "last_applied differs from commit_index";
   if (commit_index_ > log_.last_index()) return "commit_index is past the end of the log";
   if (log_.last_term() > current_term_) return "the log has an entry from a future term";
-  if (waiting() > config_.max_waiting) return "too many requests are pending";
+  if (waiting_.size() > config_.max_waiting) return "too many requests are pending";
   if (const auto violation = journal_.check()) return violation;
   if (const auto violation = check_role()) return violation;
   if (const auto violation = check_progress()) return violation;
@@ -29,7 +29,7 @@ core::Violation Raft::check_role() const {
     return "a candidate or leader did not vote for itself";
   if ((role_ == Role::leader) != (leader_ == config_.self))
     return "the role contradicts the known leader";
-  if (role_ != Role::leader && !reads_.empty()) return "reads are pending on a non-leader";
+  if (role_ != Role::leader && waiting_.has_reads()) return "reads are pending on a non-leader";
   if (role_ == Role::leader && !log_.has(term_start_, current_term_)) {
     return "the leader lacks the first entry of its term";
   }

@@ -25,18 +25,15 @@ void Raft::read(const core::Now& now, const Caller& caller, const ClientQuery& q
   if (has_lease(now) && read_index <= last_applied_) {
     return answer(caller, Executed{machine_.ask(query.query)}, out);
   }
-  const bool one_under_way = !reads_.empty() && reads_.front().round != 0;
-  reads_.push_back({caller, query.query, read_index, 0, patience(now)});
-  if (!one_under_way) begin_round(now, out);
+  waiting_.add_read(now.mono, caller, query.query, read_index);
+  if (waiting_.needs_round()) begin_round(now, out);
 }
 
 /// Each message to a follower carries the round's number, and so does its answer.
 void Raft::begin_round(const core::Now& now, Decisions& out) {
   progress_.at(config_.self).confirm_round(++round_);
   ask_for_lease(now);
-  for (Read& read : reads_) {
-    if (read.round == 0) read.round = round_;
-  }
+  waiting_.assign_round(round_);
   for (const auto& [node, progress] : progress_) {
     if (node != config_.self) send(node, progress.next_index() - 1, {}, out);
   }
@@ -44,16 +41,11 @@ void Raft::begin_round(const core::Now& now, Decisions& out) {
 }
 
 void Raft::serve_reads(const core::Now& now, Decisions& out) {
-  if (reads_.empty() && lease_round_ == 0) return;
+  if (!waiting_.has_reads() && lease_round_ == 0) return;
   const std::uint64_t confirmed = progress_.reached_by_quorum(members(), &Progress::round);
   renew_lease(confirmed);
-  while (!reads_.empty()) {
-    const Read& read = reads_.front();
-    if (read.round == 0 || read.round > confirmed || read.read_index > last_applied_) break;
-    answer(read.caller, Executed{machine_.ask(read.query)}, out);
-    reads_.pop_front();
-  }
-  if (!reads_.empty() && reads_.front().round == 0) begin_round(now, out);
+  waiting_.answer_reads(confirmed, last_applied_, machine_, out.ready);
+  if (waiting_.needs_round()) begin_round(now, out);
 }
 
 // ---- Leases -------------------------------------------------------------------------------------
@@ -75,12 +67,6 @@ void Raft::renew_lease(std::uint64_t confirmed) {
   lease_round_ = 0;
   // A tenth less than they wait, for clocks do not run alike.
   lease_until_ = lease_asked_at_ + std::chrono::milliseconds(config_.election_timeout_ms * 9 / 10);
-}
-
-/// A leader that was deposed cannot answer them. They have changed nothing.
-void Raft::refuse_reads(Decisions& out) {
-  for (const Read& read : reads_) answer(read.caller, Refused{Refusal::no_leader}, out);
-  reads_.clear();
 }
 
 }  // namespace raft

@@ -228,7 +228,8 @@ void Raft::apply_committed(Decisions& out) {
   while (last_applied_ < commit_index_) {
     const Entry& entry = log_.at(++last_applied_);
     snapshot_writer_.count_applied(size_of(entry));
-    answer_proposals(last_applied_, apply(last_applied_, entry.payload), out);
+    const Result result = apply(last_applied_, entry.payload);
+    waiting_.answer_proposals(last_applied_, entry.term, result, out.ready);
   }
 }
 

@@ -202,7 +202,7 @@ void Raft::install(const core::Now& now, SnapshotWriter::Received received, Deci
     sessions_ = std::move(received.sessions);
     commit_index_ = last;
     last_applied_ = last;
-    forget_proposals(out);
+    waiting_.abandon_proposals(last, out.ready);
   }
   if (leader_ != core::NodeId{}) say(leader_, Appended{current_term_, last, 0}, out);
 }

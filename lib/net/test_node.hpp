@@ -11,6 +11,7 @@
 #include <unistd.h>
 
 #include <array>
+#include <cerrno>
 #include <chrono>
 #include <cstdint>
 #include <filesystem>
@@ -103,6 +104,7 @@ class RawSocket {
   void send(std::string_view bytes) {
     while (!bytes.empty()) {
       const auto sent = ::send(descriptor_, bytes.data(), bytes.size(), MSG_NOSIGNAL);
+      if (sent < 0 && errno == EINTR) continue;
       if (sent <= 0) return;
       bytes.remove_prefix(static_cast<std::size_t>(sent));
     }
@@ -169,7 +171,7 @@ class RawSocket {
     std::array<char, 64 << 10> buffer;
     const auto count = ::recv(descriptor_, buffer.data(), buffer.size(), 0);
     if (count > 0) waiting_.append(buffer.data(), static_cast<std::size_t>(count));
-    return count > 0;
+    return count > 0 || (count < 0 && errno == EINTR);  // libFuzzer's timer interrupts it
   }
 
   int descriptor_;

@@ -100,6 +100,8 @@ class RawSocket {
   RawSocket(RawSocket&& other) noexcept
       : descriptor_(std::exchange(other.descriptor_, -1)), waiting_(std::move(other.waiting_)) {}
   RawSocket& operator=(RawSocket&&) = delete;
+  RawSocket(const RawSocket&) = delete;
+  RawSocket& operator=(const RawSocket&) = delete;
 
   void send(std::string_view bytes) {
     while (!bytes.empty()) {
@@ -134,7 +136,7 @@ class RawSocket {
 
   /// The next response, by its Content-Length.
   std::string read_response() {
-    const std::string head = read_to("\r\n\r\n");
+    std::string head = read_to("\r\n\r\n");
     constexpr std::string_view field = "Content-Length: ";
     const std::size_t at = head.find(field);
     if (at == std::string::npos) return head;

@@ -15,7 +15,7 @@
 #include "entry.hpp"
 #include "net/test_node.hpp"
 
-// NOLINTNEXTLINE(bugprone-reserved-identifier,readability-identifier-naming): AddressSanitizer's
+// NOLINTNEXTLINE(clang-diagnostic-reserved-identifier,readability-identifier-naming): ASan's name
 extern "C" std::size_t __sanitizer_get_current_allocated_bytes();
 
 namespace {

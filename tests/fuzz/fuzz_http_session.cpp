@@ -15,8 +15,8 @@
 #include "entry.hpp"
 #include "net/test_node.hpp"
 
-// NOLINTNEXTLINE(clang-diagnostic-reserved-identifier,readability-identifier-naming): ASan's name
-extern "C" std::size_t __sanitizer_get_current_allocated_bytes();
+/// Of the whole process, as AddressSanitizer counts them.
+extern "C" std::size_t allocated_bytes() asm("__sanitizer_get_current_allocated_bytes");
 
 namespace {
 
@@ -97,14 +97,14 @@ void check_input(std::string_view input) {
   static const net::TestNodeWith<CheckingApi> node(small_limits());
   static net::RawSocket probe = connect_probe(node.port());
   const std::vector<std::string> fragments = fragments_of(input);
-  const std::size_t held_before = __sanitizer_get_current_allocated_bytes();
+  const std::size_t held_before = allocated_bytes();
   {
     net::RawSocket client(node.port());
     client.reset_on_close();
     for (const std::string& fragment : fragments) {
       client.send(fragment);
       require_health(probe);
-      core::require(__sanitizer_get_current_allocated_bytes() <= held_before + max_held_bytes,
+      core::require(allocated_bytes() <= held_before + max_held_bytes,
                     "one connection holds more memory than the limits allow");
     }
   }

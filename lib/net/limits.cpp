@@ -24,7 +24,7 @@ std::string limit_metrics(const std::vector<Limit>& limits) {
 }
 
 void log_limit(std::string_view reason, std::string_view detail) {
-  thread_local std::map<std::string, SteadyTime> quiet_until;  // each node has its own thread
+  static thread_local std::map<std::string, SteadyTime> quiet_until;  // each node has a thread
   const SteadyTime now = std::chrono::steady_clock::now();
   SteadyTime& until = quiet_until[std::string(reason)];
   if (now < until) return;

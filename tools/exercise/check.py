@@ -259,7 +259,7 @@ def tell_crash(verdict: build.Verdict, answer: Answer, results: Results) -> None
 def with_whole_sample(verdict: build.Verdict, answer: Answer) -> build.Verdict:
     """After a very early failure, runs the rest of a sample too, to report on every promise."""
     seeds = runs.sample_of(answer.exercise)
-    if verdict.crashed or verdict.others() or not verdict.broken() or verdict.seeds >= len(seeds):
+    if verdict.crashed or verdict.others() or verdict.failing_seed() not in seeds[:-1]:
         return verdict
     try:
         sample = build.simulate(answer.simulator(), len(answer.exercise.solution.keeps), seeds[0], seeds[-1])

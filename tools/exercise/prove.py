@@ -203,8 +203,9 @@ def mark_problems(expected: str, explanation: str, answer: Answer) -> Iterator[s
 
 def shortened_runs(exercise: Exercise, seeds: int) -> list[runs.Batch]:
     """The check's runs with at most so many ordinary seeds. Fewer than PROCESS_SEEDS also omit the sweep."""
-    return [runs.Batch(kind, chosen[:seeds] if kind == "ordinary" else chosen)
-            for kind, chosen in runs.runs_of(exercise) if kind != "sweep" or seeds >= PROCESS_SEEDS]
+    omitted = () if seeds >= PROCESS_SEEDS else ("heaviest", "sweep")
+    return [runs.Batch(kind, range(chosen.start, min(chosen.stop, seeds)) if kind == "ordinary" else chosen)
+            for kind, chosen in runs.runs_of(exercise) if kind not in omitted]
 
 
 def promise_problems(batches: list[runs.Batch], answer: Answer) -> Iterator[str]:
@@ -224,7 +225,8 @@ def stage_problems(seeds: int, answer: Answer) -> Iterator[str]:
     """Exercises share their stages, but not their known seeds and plans."""
     stage = answer.exercise.solution
     batches = [batch for batch in shortened_runs(answer.exercise, seeds) if batch.kind != "known"]
-    batches += [runs.Batch("advisory", batches[0].seeds)] if stage.advisory else []  # more than a reader's sample
+    if stage.advisory:  # more than a reader's sample
+        batches.append(runs.Batch("advisory", range(min(seeds, answer.exercise.seeds))))
     yield from promise_problems(batches, answer)
     if stage.breaks:
         verdict = build.simulate(answer.simulator(), len(stage.keeps) + 1, stage.seed, stage.seed)

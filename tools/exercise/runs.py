@@ -2,6 +2,7 @@
 
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
+from functools import cache
 from itertools import groupby
 from typing import Literal, NamedTuple
 
@@ -15,9 +16,9 @@ EARLY_SEEDS = 6  # most wrong answers fail within these
 
 class Batch(NamedTuple):
     """Known seeds have caught a mistake, or stand for the exercise's plans. The simulator supplies the seeds of the
-    sweep. Advisory seeds check only the advisory promise."""
+    sweep, whose last run is the heaviest and has a batch of its own. Advisory seeds check only the advisory promise."""
 
-    kind: Literal["ordinary", "known", "sweep", "advisory"]
+    kind: Literal["ordinary", "known", "heaviest", "sweep", "advisory"]
     seeds: range = range(0)
 
 
@@ -25,13 +26,26 @@ def sample_of(exercise: Exercise) -> range:
     return range(max(1, exercise.seeds // SAMPLE))
 
 
+def known_batches(seeds: list[int]) -> list[Batch]:
+    """One batch for each stretch of consecutive seeds."""
+    groups = ([seed for _, seed in group] for _, group in groupby(enumerate(seeds), lambda pair: pair[1] - pair[0]))
+    return [Batch("known", range(group[0], group[-1] + 1)) for group in groups]
+
+
 def runs_of(exercise: Exercise, tests_pass: bool = True) -> list[Batch]:
-    """After a failed unit test, a check only looks briefly for a run that shows the mistake."""
-    batches = [Batch("ordinary", range(exercise.seeds) if tests_pass else sample_of(exercise))]
-    for _, neighbors in groupby(enumerate(exercise.failing_seeds), lambda pair: pair[1] - pair[0]):
-        seeds = [seed for _, seed in neighbors]
-        batches.append(Batch("known", range(seeds[0], seeds[-1] + 1)))
-    if exercise.is_workload and exercise.hints:  # a sandbox has no hints
+    """The batches in the order in which they run. After a failed unit test, a check only looks briefly for a run that
+    shows the mistake."""
+    ordinary = range(exercise.seeds) if tests_pass else sample_of(exercise)
+    has_sweep = exercise.is_workload and bool(exercise.hints)  # a sandbox has no hints
+    # A plan finds a subtle mistake sooner than the ordinary seeds do, and its run is easier to explain.
+    plans = [seed for seed in sorted(exercise.plans) if seed not in ordinary]
+    # An answer that never stops resending would crawl through all seeds before it ran out of time in the heaviest run.
+    early = [*known_batches(plans), *([Batch("heaviest")] if has_sweep else [])]
+    batches = [Batch("ordinary", ordinary)]
+    if early:
+        batches = [Batch("ordinary", ordinary[:EARLY_SEEDS]), *early, Batch("ordinary", ordinary[EARLY_SEEDS:])]
+    batches += known_batches([seed for seed in exercise.failing_seeds if seed not in plans])
+    if has_sweep:
         batches.append(Batch("sweep"))
     if exercise.solution.advisory and tests_pass:
         batches.append(Batch("advisory", sample_of(exercise)))
@@ -39,9 +53,11 @@ def runs_of(exercise: Exercise, tests_pass: bool = True) -> list[Batch]:
 
 
 def verdicts_of(answer: Answer, batches: Sequence[Batch], advisory: bool = False) -> Iterator[build.Verdict]:
-    """Runs either the advisory batches or the others. Yields a verdict at each failure, and at the end of a batch."""
+    """Runs either the advisory batches or the others. Yields a verdict at each failure, and at the end of a batch.
+    The verdict of the heaviest run follows those of the sweep, because any other failure is easier to explain."""
     simulator = answer.advisory_simulator() if advisory else answer.simulator()
     promises = 1 if advisory else len(answer.exercise.solution.keeps)
+    sweep = cache(lambda: build.faults_of(simulator).sweep)
 
     def run(seeds: range) -> Iterator[build.Verdict]:
         while seeds:
@@ -50,22 +66,18 @@ def verdicts_of(answer: Answer, batches: Sequence[Batch], advisory: bool = False
             failed = verdict.failing_seed()
             seeds = range(0) if failed is None or verdict.crashed else range(failed + 1, seeds.stop)
 
-    ordinary_end, sweep, heaviest = 0, range(0), None
+    ordinary_end, heaviest = 0, []
     for kind, seeds in (batch for batch in batches if (batch.kind == "advisory") == advisory):
-        if kind == "ordinary":
-            ordinary_end = seeds.stop
-        if kind == "ordinary" and Batch("sweep") in batches and heaviest is None:
-            # An answer that never stops resending crawls through all seeds before it runs out of time in the
-            # sweep's last and heaviest run. So that run comes early, but its verdict keeps its place.
-            yield from run(seeds[:EARLY_SEEDS])
-            sweep = build.faults_of(simulator).sweep
-            heaviest = list(run(sweep[-1:]))
-            yield from run(seeds[EARLY_SEEDS:])
+        if kind == "heaviest":
+            heaviest = list(run(sweep()[-1:]))
         elif kind == "sweep":
-            yield from run(sweep[:-1])
-            yield from heaviest or []
+            yield from run(sweep()[:-1])
+            yield from heaviest
+        elif kind == "known":
+            yield from run(range(max(seeds.start, ordinary_end), seeds.stop))
         else:
-            yield from run(range(max(seeds.start, ordinary_end), seeds.stop) if kind == "known" else seeds)
+            ordinary_end = seeds.stop
+            yield from run(seeds)
 
 
 def first_failure(answer: Answer, batches: Sequence[Batch], advisory: bool = False) -> build.Verdict:

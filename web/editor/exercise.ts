@@ -6,7 +6,7 @@ export type Language = keyof typeof LANGUAGES;
 
 /** Seeds that a check runs. tools/exercise/runs.py explains the kinds. */
 export interface Batch {
-  kind: "ordinary" | "known" | "sweep" | "advisory";
+  kind: "ordinary" | "known" | "heaviest" | "sweep" | "advisory";
   first: number;
   count: number;
 }

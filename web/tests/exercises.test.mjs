@@ -42,7 +42,7 @@ for (const exercise of exercises) {
   for (const [language, version] of Object.entries(exercise.languages).filter(([name]) => name !== 'c++')) {
     test(`${exercise.name} in ${language}: the starter fails and the solution passes`, async () => {
       for (const step of version.steps) {
-        const runs = step.runs.map((batch) => (batch.kind === 'ordinary' ? { ...batch, count: 1 } : batch));
+        const runs = step.runs.map((batch) => (batch.kind === 'ordinary' ? { ...batch, first: 0, count: 1 } : batch));
         const task = { exercise, language, version, step: { ...step, runs, runs_after_failed_test: runs.slice(0, 1) } };
         const starting = exercise.tests ? task : { ...task, step };
         const failure = exercise.tests ? /^\d+ of \d+ tests failed/ : /^Seed \d+ breaks (?!.*“error”)/;

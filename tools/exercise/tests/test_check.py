@@ -27,12 +27,12 @@ WORKER_DIES = EXERCISES["worker-dies"]
 PROMISES = WORKER_DIES.solution.keeps
 
 
-def verdict(broken: str = "", seeds: int = 1_000) -> build.Verdict:
+def verdict(broken: str = "", seeds: int = 1_000, seed: int = 42) -> build.Verdict:
     broke = dict.fromkeys(PROMISES, 0)
     first = {}
     if broken:
         broke[broken] = 3
-        first[broken] = {"seed": 42, "what": "task 4 was lost", "checker": broken}
+        first[broken] = {"seed": seed, "what": "task 4 was lost", "checker": broken}
     return build.Verdict(seeds, broke, first)
 
 
@@ -150,10 +150,16 @@ class Check(TestCase):
         sample = verdict("one-holder", 50)
         sample.broke["no-task-lost"] = 1
         sample.first["no-task-lost"] = {"seed": 2, "what": "lost", "checker": "no-task-lost"}
-        _, said = self.check(first=verdict("no-task-lost", 3), second=sample)
+        _, said = self.check(first=verdict("no-task-lost", 3, seed=2), second=sample)
         self.assertEqual(self.simulate.call_args.args[2:4], (0, 4))
         self.assertIn("promises kept: 1 of 3, in 50 runs", said)
         self.assertIn("explanation of seed 2\n", said)
+
+    def test_a_plan_that_fails_early_is_not_replaced_by_a_sample_that_passes(self):
+        answer = Answer(replace(WORKER_DIES, seeds=1_000), Path("answer"))
+        failed_plan = verdict("one-holder", 7, seed=1001)
+        with mock.patch.object(build, "simulate", return_value=verdict(seeds=50)):
+            self.assertEqual(check.with_whole_sample(failed_plan, answer), failed_plan)
 
     def test_a_crash_names_the_readers_line(self):
         found = verdict()
@@ -372,14 +378,23 @@ class Claims(TestCase):
         for problems in (prove.known_problems(answer), prove.correct_problems(10, answer)):
             self.assertIn("should keep one-holder", "".join(problems))
 
-    def test_the_heaviest_run_comes_early_and_once_and_its_failure_is_reported_last(self):
-        answer = Answer(replace(EXERCISES["relay"], plans={}, wrong=()), Path("answer"))
+    def test_plans_and_the_heaviest_run_come_early_and_once_and_its_failure_is_reported_last(self):
+        plans = dict.fromkeys([0, 1001, 1002], "")
+        answer = Answer(replace(EXERCISES["relay"], plans=plans, seed=500, wrong=()), Path("answer"))
         self.enterContext(mock.patch.object(build, "faults_of", return_value=build.Faults(sweep=range(40, 43))))
-        verdicts = [verdict(seeds=6), verdict("one-holder", 1), verdict(seeds=94), verdict(seeds=2)]
+        verdicts = [verdict(seeds=6), verdict(seeds=2), verdict("one-holder", 1), *(verdict(seeds=n) for n in (94, 1, 2))]
         with mock.patch.object(build, "simulate", side_effect=verdicts) as simulate:
             found = runs.first_failure(answer, runs.runs_of(answer.exercise))
-        self.assertEqual([call.args[2:4] for call in simulate.call_args_list], [(0, 5), (42, 42), (6, 99), (40, 41)])
-        self.assertEqual((found.broken(), found.seeds), (["one-holder"], 103))
+        self.assertEqual([call.args[2:4] for call in simulate.call_args_list],
+                         [(0, 5), (1001, 1002), (42, 42), (6, 99), (500, 500), (40, 41)])
+        self.assertEqual((found.broken(), found.seeds), (["one-holder"], 106))
+
+    def test_a_shortened_check_keeps_the_plans_and_counts_all_its_ordinary_seeds(self):
+        for count in (4, 10, 20):
+            batches = prove.shortened_runs(EXERCISES["own-store"], count)
+            self.assertEqual([seed for kind, seeds in batches if kind == "ordinary" for seed in seeds], [*range(count)])
+            self.assertIn(1014, [seed for batch in batches for seed in batch.seeds])
+            self.assertEqual([runs.Batch(kind) in batches for kind in ("heaviest", "sweep")], [count == 20] * 2)
 
     def test_extra_seeds_run_only_after_the_usual_ones_have_passed(self):
         exercise = replace(WORKER_DIES, seeds=10, seed=None, wrong=(), test=None)

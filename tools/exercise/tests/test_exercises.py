@@ -115,5 +115,5 @@ class Exercises(Sample):
         self.assertIn("raft_support.py", raft["support"])
         self.assertIn("nodes=1", exported["albums"]["c++"]["steps"][0]["settings"])
         self.assertIn(14, known_seeds(exported["worker-dies"]["c++"]["steps"][0]))
-        self.assertEqual([step["runs"][0]["count"] for step in exported["own-store"]["python"]["steps"]],
-                         [100, 100, 15])
+        self.assertEqual([sum(one["count"] for one in step["runs"] if one["kind"] == "ordinary")
+                          for step in exported["own-store"]["python"]["steps"]], [100, 100, 15])

@@ -1,6 +1,7 @@
 """./lab exercise check with a programmer's ordinary habits and mistakes: prints, helper files, loops and so on."""
 
 import json
+import os
 import re
 import shutil
 import signal
@@ -8,6 +9,9 @@ import subprocess
 import sys
 
 from answer_test import TOOL, AnswerTest, commands
+
+# isort: split
+from answers import Answer
 
 LEASE = {"python": "        leased: list[LeasedTask] = []\n", "typescript": "    const leased: LeasedTask[] = [];\n",
          "c++": "  Leased leased;\n"}
@@ -108,6 +112,27 @@ class Habits(AnswerTest):
                            ("nodes / 2", "nodes / two"))
         (file.parent / "helper.ts").write_text("export const two = 2;\n")
         self.assertIn('"./helper.ts"', self.check("two-answers", 1))
+
+    def test_cpp_is_compiled_again_exactly_when_its_contents_change(self):
+        file = self.answer("hand-out", "c++", ("#include <", "#include <limits/limit.hpp>\n#include <"))
+        header, own_test = file.parent / "limits/limit.hpp", file.with_name("limit_test.cpp")
+        header.parent.mkdir()
+        header.write_text("")
+        own_test.write_text("#include <gtest/gtest.h>\nTEST(Limit, Holds) { EXPECT_TRUE(true); }\n")
+        answer = Answer(commands.in_language("hand-out", "c++"), file.parent)
+
+        def compiled_at():
+            return [one.stat().st_mtime_ns for folder in answer.compiled_files for one in folder.rglob("*.o")]
+
+        self.check("hand-out", 0)
+        first = compiled_at()
+        self.check("hand-out", 0)
+        self.assertEqual((compiled_at(), len(first)), (first, 2))
+        for changed, text, status in [(own_test, own_test.read_text().replace("true", "false"), 1),
+                                      (header, "#error an older file\n", 3)]:
+            changed.write_text(text)
+            os.utime(changed, (1, 1))
+            self.check("hand-out", status)
 
     def test_the_active_virtual_environment_is_used(self):
         venv = self.mine.parent / "venv"

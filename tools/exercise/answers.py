@@ -49,6 +49,13 @@ class Answer:
         """Where CMake puts the object files of a C++ answer."""
         return BUILD / "exercises" / "CMakeFiles" / f"mine_{self.folder.name}_code.dir"
 
+    @property
+    def compiled_files(self) -> dict[Path, list[Path]]:
+        """The reader's C++ files, by the folder of the object files that are made from them."""
+        code = [*self.files, *(self.folder / name for name in self.exercise.support)]
+        own_tests = self.object_folder.with_name(f"mine_{self.folder.name}_own.dir")
+        return {self.object_folder: code, own_tests: [*self.own_tests, *sorted(self.folder.glob("*.hpp"))]}
+
     def executable(self, target: str) -> Path:
         return self.home / Path(target).name if self.is_compiled else BUILD / target
 

@@ -117,6 +117,8 @@ def build(answers: Sequence[Answer], others: Sequence[str] = ()) -> Built:
         commands.write_files({f"{one.folder.name}.cmake": one.cmake(sanitize) for one in in_cpp}, declarations)
         if words := configured(targets):
             return Built(first_error(words))
+        for one in in_cpp:
+            delete_stale_objects(one)
         status, words = compiled(targets, max(1, len(answers)))
         for one in in_cpp:
             words = words.replace(str(one.link), str(one.folder))
@@ -160,6 +162,17 @@ def make_homes(answers: Sequence[Answer]) -> None:
         answer.link.parent.mkdir(parents=True, exist_ok=True)
         if not answer.link.is_symlink():
             answer.link.symlink_to(answer.folder)
+
+
+def delete_stale_objects(answer: Answer) -> None:
+    """Ninja compares only times, but a file that was moved, restored or unpacked can be older than its object file."""
+    for folder, files in answer.compiled_files.items():
+        record, digest = folder / "sources.sha256", sources.digest_of(files, answer.folder)
+        if not record.exists() or record.read_text() != digest:
+            folder.mkdir(parents=True, exist_ok=True)
+            for stale in folder.rglob("*.o"):
+                stale.unlink()
+            record.write_text(digest)
 
 
 def keep_programs(answer: Answer, built: list[str]) -> None:

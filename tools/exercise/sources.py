@@ -1,6 +1,7 @@
 """Reads a reader's source files: which there are, whether they can be run, and which lines look nondeterministic."""
 
 import codecs
+import hashlib
 import importlib.util
 import re
 import sys
@@ -30,6 +31,16 @@ def with_includes(files: Iterable[Path]) -> list[Path]:
             if header.suffix != ".cpp":
                 found += [one for one in (header, header.with_suffix(".cpp")) if one.is_file() and one not in found]
     return found
+
+
+def digest_of(files: Iterable[Path], folder: Path) -> str:
+    """Changes with the contents of these C++ files, and of all that they include from their own folder or `folder`."""
+    found = [file.resolve() for file in files if file.is_file()]
+    for file in found:
+        for name in re.findall(r'(?m)^\s*#\s*include\s*["<]([^">\n]+)', text_of(file)):
+            included = {(place / name).resolve() for place in (file.parent, folder)}
+            found += sorted(one for one in included if one.is_file() and one not in found)
+    return hashlib.sha256(repr([(str(file), file.read_bytes()) for file in found]).encode()).hexdigest()
 
 
 def with_imports(files: Iterable[Path]) -> list[Path]:

@@ -62,8 +62,9 @@ class Habits(AnswerTest):
 
     def test_an_endless_loop_names_its_line(self):
         for language, loop in [("python", '        while True: print("spin")\n'),
-                               ("typescript", "    while (this.tasks.size > 0) {} // spin\n")]:
-            with self.subTest(language):
+                               ("typescript", "    while (this.tasks.size > 0) {} // spin\n"),
+                               ("typescript", '    for (;;) console.log("spin", [[{ command }]]);\n')]:
+            with self.subTest(loop):
                 file = self.answer("worker-dies", language, (LEASE[language], loop + LEASE[language]))
                 report = self.check("worker-dies", 1)
                 self.assertRegex(report, rf"(endless loop|did not respond).*\n  at {self.line_of(file, 'spin')}")

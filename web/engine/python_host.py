@@ -114,11 +114,15 @@ class Program:
         return "\n".join([traceback.format_exception(error)[-1].strip(), *places[:4]])
 
 
+class WaitsForInput(BaseException):
+    """Leaves the program's top level, because a process would not get past its input loop."""
+
+
 class Process:
     def __init__(self, program: Program, log: Callable[[str], None]) -> None:
         self.program = program
         self.modules: dict[str, ModuleType] = {}
-        self.loops: list[Loop] = []
+        self.loop: Loop | None = None
         self.builtins = vars(builtins) | {"__import__": self.import_module, "__input_loop__": self.input_loop}
         self.output = io.BytesIO()
         self.stdout = io.TextIOWrapper(self.output, "utf-8", write_through=True)
@@ -126,14 +130,23 @@ class Process:
         sys.stdin, sys.stdout, sys.stderr = io.TextIOWrapper(io.BytesIO()), self.stdout, Log(log)
         if all(is_support(name) for name, text in program.files.items() if "in sys.stdin" in text):
             sys.stdout = RoutedOutput(self.stdout, Log(log))
-        self.load("__main__", program.main)
-        if not self.loops:
+        try:
+            self.load("__main__", program.main)
+        except BaseException:
+            if not self.loop:
+                raise
+        if not self.loop:
             raise RuntimeError(f"{program.main} does not read its input. Restore the starter's last lines.")
-        next(self.loops[0])
-        self.streams = sys.stdout, sys.stderr  # the program may have redirected them
 
     def input_loop(self, function: Callable[..., Loop]) -> Callable[..., None]:
-        return lambda *args, **keywords: self.loops.append(function(*args, **keywords))
+        def start(*args: Any, **keywords: Any) -> None:
+            loop = function(*args, **keywords)
+            next(loop)
+            self.loop, self.streams = loop, (sys.stdout, sys.stderr)  # the program may have redirected them
+            sys.stdout = sys.stderr = io.StringIO()  # for its handlers of this exception
+            raise WaitsForInput
+
+        return start
 
     def import_module(self, name: str, *args: Any) -> ModuleType:
         if f"{name}.py" not in self.program.files:
@@ -148,7 +161,8 @@ class Process:
 
     def ask(self, line: str) -> str:
         sys.stdout, sys.stderr = self.streams
-        self.loops[0].send(line + "\n")
+        assert self.loop
+        self.loop.send(line + "\n")
         response = self.output.getvalue()
         self.output.seek(0)
         self.output.truncate()

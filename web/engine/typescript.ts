@@ -4,6 +4,7 @@ import { parser } from "@lezer/javascript";
 import { Buffer } from "buffer/index.js";
 import isDeepStrictEqual from "fast-deep-equal/es6/index.js";
 import { transform } from "sucrase";
+import { readOnly, toFunctionBody } from "../../tools/exercise/preload/modules.cjs";
 import type { Files, Script } from "./command.ts";
 import { typographyIn, withLoopGuards, withoutTailCalls } from "./syntax.ts";
 import type { Spawn } from "./wasi.ts";
@@ -14,7 +15,7 @@ type Callbacks = { listen: (listener: Listener) => void; print: Listener; log: L
 type Module = (scope: object, fail: (error: unknown) => void) => void;
 
 const SUPPORT = /(_support|^calls|^lab)\.ts$/;
-const SCOPE = "exports, require, process, console, Buffer, importMeta, labTurn";
+const SCOPE = "labExports, labImport, process, console, Buffer, importMeta, labTurn";
 const syntax = parser.configure({ dialect: "ts" });
 
 /**
@@ -33,10 +34,10 @@ async function compile(name: string, source: string): Promise<Module> {
   const guarded = withLoopGuards(tree, source, "labTurn();");
   const traceable = withoutTailCalls(syntax.parse(guarded), guarded);
   try {
-    const { code } = transform(traceable.replace(/^#!.*/, "").replaceAll("import.meta", "importMeta"), {
-      transforms: ["typescript", "imports"],
-      disableESTransforms: true,
-    });
+    const code = toFunctionBody(
+      traceable,
+      (script) => transform(script, { transforms: ["typescript", "imports"], disableESTransforms: true }).code,
+    );
     const body = `try { ${code}\n} catch (error) { fail(error); }`;
     return await evaluate(name, `async ({ ${SCOPE} }, fail) => { ${body} }`);
   } catch (error) {
@@ -126,21 +127,22 @@ export async function typescript({ main, files }: Script): Promise<Spawn> {
     const printing = { ...globals, process: { ...globals.process, stdout: globals.process.stderr } };
     const globalsOf = (name: string) => (SUPPORT.test(name) || files[name].includes(".stdin") ? globals : printing);
     const loaded = new Map<string, object>();
-    const require = (path: string): object => {
+    const labImport = (path: string): object => {
       const name = path.replace(/^\.\//, "");
       const whole = name.replace(/(\.js)?$/, ".ts");
       if (Object.hasOwn(files, whole)) throw new Error(`An import needs the whole name of a file: "./${whole}".`);
       if (!Object.hasOwn(files, name)) return globals.process.getBuiltinModule(path);
-      const exports = loaded.get(name) ?? {};
-      if (loaded.has(name)) return exports;
-      loaded.set(name, exports);
+      const labExports = {};
+      const imported = loaded.get(name) ?? readOnly(labExports);
+      if (loaded.has(name)) return imported;
+      loaded.set(name, imported);
       const errors: unknown[] = [];
-      const scope = { ...globalsOf(name), exports, require, labTurn, importMeta: { main: name === main } };
+      const scope = { ...globalsOf(name), labExports, labImport, labTurn, importMeta: { main: name === main } };
       compiled.get(name)?.(scope, (error) => errors.push(error));
       if (errors.length > 0) throw errors[0];
-      return exports;
+      return imported;
     };
-    explained(() => require(main));
+    explained(() => labImport(main));
     if (listeners.length === 0) throw new Error(`${main} does not read its input. Restore the starter's last lines.`);
     return {
       ask(line) {

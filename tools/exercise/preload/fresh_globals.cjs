@@ -8,8 +8,9 @@ const { StringDecoder } = require("node:string_decoder");
 const { pathToFileURL } = require("node:url");
 const { compileFunction } = require("node:vm");
 const { compile } = require("./compile.cjs");
+const { readOnly, toFunctionBody } = require("./modules.cjs");
 
-const OWN_IMPORT = /(?<=\b(?:labImport|require)\(["'])\.[^"']+\.m?[jt]s(?=["'])/g;
+const OWN_IMPORT = /(?<=\blabImport\(["'])\.[^"']+\.m?[jt]s(?=["'])/g;
 const DEFERRING = /async|Promise\b|\.then|setTimeout|setInterval|setImmediate|queueMicrotask|nextTick/;
 const isSupport = (/** @type {string} */ file) => file.endsWith("_support.ts");
 process.argv.splice(1, 1);
@@ -29,11 +30,10 @@ let mayDeferWork = false;
 
 /** @param {string} filename */
 function compileModule(filename) {
-  const source = readFileSync(filename, "utf8").replace(/^\uFEFF?#!.*/, "");
+  const source = readFileSync(filename, "utf8");
   mayDeferWork ||= !isSupport(filename) && DEFERRING.test(source);
-  const code = compile(source.replaceAll("import.meta", "importMeta"), ["typescript", "imports"]);
-  const body = code.replaceAll("require('", "labImport('"); // the answer may define its own require()
-  const scope = ["exports", "require", "labImport", "importMeta", "process"];
+  const body = toFunctionBody(source, (script) => compile(script, ["typescript", "imports"]));
+  const scope = ["labExports", "labImport", "importMeta", "process"];
   return {
     run: compileFunction(`return (async () => {${body}\n})();`, scope, { filename }),
     imports: body.match(OWN_IMPORT) ?? [],
@@ -52,13 +52,14 @@ const compiled = new Map();
  */
 async function load(file, loaded) {
   if (loaded.has(file)) return;
-  loaded.set(file, { __esModule: true });
+  const moduleExports = Object.defineProperty({}, "__esModule", { value: true });
+  loaded.set(file, readOnly(moduleExports));
   const found = compiled.get(file) ?? compileModule(file);
   compiled.set(file, found);
   const { run, imports, requirePackage, meta } = found;
   for (const path of imports) await load(resolve(meta.dirname, path), loaded);
   const exportsOf = (/** @type {string} */ path) => loaded.get(resolve(meta.dirname, path)) ?? requirePackage(path);
-  await run(loaded.get(file), exportsOf, exportsOf, meta, isSupport(file) ? processOfSupport : process);
+  await run(moduleExports, exportsOf, meta, isSupport(file) ? processOfSupport : process);
 }
 
 /** Blocking reads cost much less per line than a stream. */
@@ -82,7 +83,7 @@ async function serve() {
       input.removeAllListeners();
       await load(main, new Map());
     } else if (input.emit("line", line) || input.emit("data", `${line}\n`)) {
-      if (mayDeferWork) await new Promise(setImmediate);
+      await (mayDeferWork && new Promise(setImmediate)); // microtasks always run
     } else {
       throw new Error("Your program does not read its input. Restore the starter's last lines.");
     }

@@ -22,10 +22,11 @@ class Slips(AnswerTest):
         file = self.answer("relay", "c++", ('outbox_ = load("outbox"', 'load("outbox"'),
                            ("const std::string& /*name*/) override", "std::string)"),
                            ("variant<Printed>", "variant<Printed, Jammed>"), (SAVE, f"{SAVE} ++total;"),
-                           ("class Shop", "struct Jammed : Printed {};\nint total = 0;\nclass Shop"))
+                           ("class Shop", "struct Jammed : Printed {};\nint total = 0;\n"
+                                          "const std::string constant(20, 'x');\nclass Shop"))
         report = self.run_tool("check", "relay", status=1)
         for words, line in [("result is ignored", 'load("outbox"'), ("overrides nothing", "void on_timer"),
                             ("Printed and Jammed have the same name", "add<Shop>")]:
             self.assertRegex(report, f"warning: .*{words}.*\n  at {self.line_of(file, line)}")
         self.assertIn(f"static variables:\n  {self.line_of(file, 'int total')}total\nIf", report)
-        self.assertIn('the timer "relay" has no handler', report)
+        self.assertRegex(report, '(?s)the timer "relay" has no handler.*static variables')

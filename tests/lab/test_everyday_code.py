@@ -6,6 +6,7 @@ import subprocess
 from answer_test import ROOT, AnswerTest, commands
 
 # isort: split
+import shared_state
 import waiting
 from exercises import read_exercises
 
@@ -80,6 +81,34 @@ class EverydayCode(AnswerTest):
                 file = self.answer("hand-out", language, (anchor, line + anchor), solved=False)
                 place = self.line_of(file, next(one for one in line.split("\n") if ";" in one))
                 self.assertRegex(self.check("hand-out", 1), rf"outside the host:\n  {place}.*\nYour code.*deadline")
+
+    def test_state_that_outlives_a_client_is_named_after_the_explanation(self):
+        for language, edits in [
+            ("python", [("class Client:\n", "class Client:\n    pending = []\n"), ("self.pending: ", "own: ")]),
+            ("typescript", [("export class", "const pending: never[] = [];\nexport class"),
+                            ("}[] = []", "}[] = pending")]),
+        ]:
+            with self.subTest(language):
+                file = self.answer("reconnect", language, *edits)
+                line = self.line_of(file, "pending = []" if language == "python" else "const pending")
+                self.assertRegex(self.check("reconnect", 1), rf"(?s)  failed  .*static variables:\n  {line}[^\n]*\nIf")
+
+    def test_only_lines_that_look_like_shared_state_are_named(self):
+        for language, shared, harmless in [
+            ("python", ["seen = set()", "SEEN = {}", "class A:\n    seen: list[int] = []", "def f():\n    global count",
+                        "def f():\n    A.count += 1", "def f(seen=[]):\n    pass", "state = State()"],
+             "MAX = 3\nclass A:\n    delay = 3\n    def f(\n        self,\n    ):\n\n        seen = []  # global x\n"),
+            ("typescript", ["let count = 0;", "export const seen = new Map();", "class A { static count = 0; }"],
+             "const LIMIT = 3;\nclass A {\n  static readonly MAX = 3;\n  seen = [];\n  static f() { let x; }\n}"),
+        ]:
+            def lines_in(text, rules=shared_state.RULES[language]):
+                return [line for rule in rules for line in rule.lines_in(text)]
+
+            self.assertEqual([text for text in shared if len(lines_in(text)) != 1], [])
+            self.assertEqual(lines_in(harmless), [])
+            for exercise in read_exercises(language).values():
+                for files in () if exercise.is_node else (exercise.starter(), exercise.solved()):
+                    self.assertEqual(lines_in("\n".join(files[name] for name in exercise.files)), [], exercise.name)
 
     def test_no_starter_or_solution_seems_to_wait(self):
         for language in waiting.WAITS:

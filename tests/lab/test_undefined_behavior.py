@@ -51,6 +51,13 @@ class UndefinedBehavior(AnswerTest):
         report = self.run_tool("check", "relay", "--seeds", "50..50", "--json", status=1)
         self.assertRegex(report, r'"cause": "node.cpp:\d+: seed 50, abort: [^"]*use after free')
 
+    def test_a_late_seed_that_dies_only_in_its_explanation_names_the_line(self):
+        file = self.answer("relay", "c++", ("    send(sender, Printed", "    if (!first_) first_ = &sender;\n"
+                                                                       "    send(*first_, Printed"),
+                           ("  std::vector<int> prints_;", "  const std::string* first_{}; std::vector<int> prints_;"))
+        report = self.run_tool("check", "relay", "--seeds", "50..55", status=1)
+        self.assertRegex(report, rf"(?s)another way: error.*\n  at {self.line_of(file, '*first_, ')}")
+
     def test_a_header_that_cannot_be_patched_names_the_missing_protection(self):
         (self.mine / "bits").mkdir(parents=True)
         (self.mine / "sanitizer_probe").touch()

@@ -118,15 +118,10 @@ class Answer:
         return not self.node_load_error or not interpreters.node_load_error(self.main, self.node_flags)
 
     @property
-    def is_node(self) -> bool:
-        """The other answers are functions that a harness calls."""
-        return bool(self.exercise.node) or self.exercise.is_workload
-
-    @property
     def reloads(self) -> bool:
         """Whether a simulated start loads it again in the same interpreter, which needs a support file's input loop.
         TypeScript that cannot load is left to Node, whose error names the line."""
-        return not self.is_compiled and self.is_node and self.uses_support and self.can_load
+        return not self.is_compiled and self.exercise.is_node and self.uses_support and self.can_load
 
     @property
     def simulated_scripts(self) -> list[Path]:
@@ -134,7 +129,8 @@ class Answer:
         return [interpreters.RELOADERS[self.main.suffix], self.main] if self.reloads else [self.main]
 
     def interpreting(self, scripts: list[Path]) -> str:
-        return interpreters.command(scripts, self.uses_support, self.is_node, self.stray_modules, self.node_flags)
+        return interpreters.command(scripts, self.uses_support, self.exercise.is_node, self.stray_modules,
+                                    self.node_flags)
 
     @property
     def core(self) -> str:

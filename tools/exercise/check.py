@@ -82,16 +82,16 @@ class Results:
 def check(exercise: Exercise, seeds: range | None = None, results: Results | None = None,
           extra_seeds: range | None = None) -> int:
     """`seeds` replaces the exercise's own, and `extra_seeds` run after them."""
-    results = results or Results()
+    results, answer = results or Results(), Answer(exercise, commands.MINE / exercise.name)
     try:
         with mistakes.recording_ignored_fields():
-            status = try_answer(exercise, seeds, extra_seeds, results)
+            status = try_answer(answer, seeds, extra_seeds, results)
     except limits.NoVerdict as reason:
         results.obstacle = str(reason)
         print(f"\nThe check gave up: {reason}.", flush=True)
         if isinstance(reason, limits.OutOfTime):
             print(*limits.traffic_of(reason.replay), commands.filled(TOO_MUCH_WORK), sep="\n")
-            replay = replay_line(Answer(exercise, commands.MINE / exercise.name), reason.seed)
+            replay = replay_line(answer, reason.seed)
             print(f"\nTo see all that it sends and saves (stop with Ctrl-C):\n  {replay}\n")
         print("Your progress is unchanged, and you can run the check again.\n\nNO VERDICT")
         return NO_VERDICT
@@ -100,6 +100,7 @@ def check(exercise: Exercise, seeds: range | None = None, results: Results | Non
     else:
         print(f"\n{NOT_RECORDED}")
     if status == NOT_KEPT and not results.obstacle:
+        mistakes.tell_shared_state(answer)
         print(f"\nTo step through your code in a debugger:\n  {debug_line(exercise, results, seeds or extra_seeds)}")
     if status == 0 and results.has_compiler_warnings:
         print("\nBefore you go on, read the compiler's warnings above. They usually point to a bug.")
@@ -161,8 +162,8 @@ def prepare(answer: Answer, results: Results) -> int:
     return 0
 
 
-def try_answer(exercise: Exercise, seeds: range | None, extra_seeds: range | None, results: Results) -> int:
-    answer = Answer(exercise, commands.MINE / exercise.name)
+def try_answer(answer: Answer, seeds: range | None, extra_seeds: range | None, results: Results) -> int:
+    exercise = answer.exercise
     if status := prepare(answer, results):
         return status
     tests = results.tests = try_tests(answer.tests(), answer, "unit tests", results) if exercise.test else build.Tests()
@@ -360,7 +361,8 @@ def explain_first(verdict: build.Verdict, answer: Answer, results: Results) -> N
         print(f"\nbroken: {run['checker']}: {run['what']}\n\n{explanation}")
         return
     print("\n" + (explanation or f"broken: {run['checker']}: {run['what']}"))
-    if run["checker"] in DEATHS:
+    # An explanation runs with more of the sanitizers than a late seed does, so only its run may die.
+    if run["checker"] in DEATHS or any(f"\nbroken: {death}: " in explanation for death in DEATHS):
         stack = crashes.native_stack(replay)
         for line in crashes.last_prints(stack):
             print(line)

@@ -92,6 +92,11 @@ class Exercise:
         return self.harness == WORKLOADS.name
 
     @property
+    def is_node(self) -> bool:
+        """The answers to the other exercises are functions that a harness calls."""
+        return bool(self.node) or self.is_workload
+
+    @property
     def given(self) -> dict[str, str]:
         """The support files that hold its Problem, which the reader cannot edit."""
         return {name: text for name, text in self.support.items()

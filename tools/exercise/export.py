@@ -3,6 +3,7 @@
 from pathlib import Path
 
 import runs
+import shared_state
 import sources
 import waiting
 from exercises import Exercise, read_exercises, sandbox, stages_of_workload
@@ -46,6 +47,7 @@ def version_of(exercise: Exercise) -> Table:
         "support": exercise.support,
         "nondeterministic": sources.pattern_for_page(Path(exercise.main).suffix),
         "waiting": waiting.rule_for(exercise)._asdict(),
+        "shared_state": [rule._asdict() for rule in shared_state.RULES[exercise.language] if not exercise.is_node],
         "steps": [step_of(step) for step in exercise.all_steps()],
     }
 

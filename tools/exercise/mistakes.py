@@ -16,6 +16,7 @@ from typing import TextIO
 
 import commands
 import crashes
+import shared_state
 import sources
 import waiting
 from answers import Answer
@@ -27,8 +28,6 @@ TSC = ROOT / "node_modules" / ".bin" / "tsc"
 TSC_TIMEOUT_S = 60
 SHOWN_LINES = 5
 SHOWN_FIELDS = 20
-SHARED = ("If your code changes any of them, that may cause this failure, and a replay may differ. In the simulator, "
-          "all nodes and runs share them, and they survive a crash. Keep a node's state in its members.")
 IGNORED_FIELDS = "LAB_IGNORED_FIELDS"  # names the file to which preload/preload.cjs appends
 
 
@@ -75,36 +74,28 @@ def type_errors(answer: Answer, files: list[Path]) -> list[str]:
     return errors
 
 
-def globals_in(answer: Answer) -> list[str]:
-    """The global and static variables of a C++ node. A constant with a constructor looks like a variable to nm."""
-    if not answer.is_compiled or not answer.is_node or not answer.executable(answer.program).exists():
-        return []
-    objects = answer.object_folder.rglob("*.o")
-    symbols = subprocess.run(["nm", "--demangle", "--line-numbers", "--defined-only", *objects], capture_output=True,
-                             text=True, errors="replace", check=False).stdout
-    own = {f"{folder}/{file.name}" for file in answer.own_files for folder in (answer.folder, answer.link)}
-    return [f"{Path(file).name}:{line}: {name.rpartition('::')[2].partition('[')[0]}"
-            for name, file, line in re.findall(r"(?m)^\w+ [bBdDuV] (.*)\t(.*):(\d+)$", symbols)
-            if os.path.normpath(file) in own and "lab_names" not in name]
+def listed(lines: list[str], answer: Answer) -> list[str]:
+    return [f"  {commands.shown_answer(answer.folder)}/{line}" for line in lines[:SHOWN_LINES]]
+
+
+def tell_shared_state(answer: Answer) -> None:
+    """Follows the explanation of a failure, because such variables are often harmless."""
+    if variables := shared_state.variables_of(answer):
+        print("\nYour code has global or static variables:", *listed(variables, answer),
+              commands.filled(shared_state.ADVICE), sep="\n")
 
 
 def explain_failure(answer: Answer) -> None:
     """Prints what may explain a failure better than the failed test or run does."""
     files = [file for file in answer.files if file.name not in answer.exercise.support]
     rule = waiting.rule_for(answer.exercise)
-
-    def listed(lines: list[str]) -> list[str]:
-        return [f"  {commands.shown_answer(answer.folder)}/{line}" for line in lines[:SHOWN_LINES]]
-
     if waits := [f"{file.name}:{number}: {line[:100]}"
                  for file in files for number, line in rule.lines_in(sources.text_of(file))]:
-        print("Your code seems to wait or schedule work outside the host:", *listed(waits),
+        print("Your code seems to wait or schedule work outside the host:", *listed(waits, answer),
               commands.filled(rule.advice), "", sep="\n")
     if errors := type_errors(answer, files):
         count = "a mistake" if len(errors) == 1 else f"{len(errors)} mistakes"
-        print(f"TypeScript found {count}:", *listed(errors), "", sep="\n")
-    if shared := globals_in(answer):
-        print("Your code has global or static variables:", *listed(shared), commands.filled(SHARED), "", sep="\n")
+        print(f"TypeScript found {count}:", *listed(errors, answer), "", sep="\n")
     recorded = os.environ.get(IGNORED_FIELDS)
     if recorded and (fields := sorted(set(sources.text_of(Path(recorded)).splitlines()))):
         print(commands.filled(f"{DIAGNOSTICS['ignored_fields']}: {', '.join(fields[:SHOWN_FIELDS])}."), end="\n\n")

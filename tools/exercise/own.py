@@ -109,6 +109,7 @@ def run(command: list[str], answer: Answer) -> int:
         print(*crashes.last_prints(stack), *crashes.places(stack, answer.folder), sep="\n")
     if replay and "--stage" not in command:
         mistakes.explain_failure(answer)
+        mistakes.tell_shared_state(answer)
     if replay and "--first" in command:
         print("\nEach seed is one run, with its own requests and faults. "
               "The simulator stopped at the first that failed,\n"

@@ -7,7 +7,7 @@ import { check, explainSeed, type Failure, replaySeed, type Runner } from "./che
 import { button, element } from "./dom.ts";
 import { type Exercise, hasCluster, isWorkload, LANGUAGES, type Language, SANDBOX, type Task } from "./exercise.ts";
 import { fullWindowButton, revealResults, setBeside } from "./full_window.ts";
-import { ignoredFields, rejectedByNode, typeErrors, waitingLines } from "./mistakes.ts";
+import { ignoredFields, rejectedByNode, sharedState, typeErrors, waitingLines } from "./mistakes.ts";
 import { inWordsOf, recordingOf } from "./replay.ts";
 import { Report } from "./report.ts";
 import { MAY_EXPIRE, saveAll } from "./storage.ts";
@@ -417,8 +417,11 @@ export class Editor {
   /** A misspelled name often explains a failure better than the test does. */
   #showMistakes(hasFailed: boolean, ignored: Set<string>): Promise<void> {
     const { files } = this.#workspace;
-    const known = hasFailed ? [...waitingLines(this.#task.version, files), ...ignoredFields(ignored)] : [];
+    const { version } = this.#task;
+    const known = hasFailed ? [...waitingLines(version, files), ...ignoredFields(ignored)] : [];
     for (const warning of known) this.#report.showWarning(warning, this.#workspace);
+    const shared = hasFailed ? sharedState(version, files) : [];
+    for (const warning of shared) this.#report.showLastWarning(warning, this.#workspace);
     const fromCompiler = this.#workspace
       .problems()
       .then((problems) => [...(hasFailed ? typeErrors(problems, files) : []), ...rejectedByNode(problems, files)]);

@@ -33,6 +33,12 @@ export interface Step {
   runs_after_failed_test: Batch[];
 }
 
+export interface LineRule {
+  pattern: string;
+  not_code: string;
+  advice: string;
+}
+
 export interface Version {
   main: string;
   support: Files;
@@ -41,7 +47,9 @@ export interface Version {
   /** A regular expression for a line that seems to use a real clock or unseeded random numbers. */
   nondeterministic: string;
   /** How to find a line that waits outside the host: see tools/exercise/waiting.py. */
-  waiting: { pattern: string; not_code: string; advice: string };
+  waiting: LineRule;
+  /** How to find a variable that outlives the answer's objects: see tools/exercise/shared_state.py. */
+  shared_state: LineRule[];
   steps: Step[];
 }
 

@@ -3,7 +3,7 @@ import diagnostics from "../../tools/exercise/editor/diagnostics.json" with { ty
 import type { Files } from "../engine/command.ts";
 import type { Problem } from "./assist/assistant.ts";
 import type { Failure } from "./check.ts";
-import type { Version } from "./exercise.ts";
+import type { LineRule, Version } from "./exercise.ts";
 
 const SHOWN_LINES = 5;
 
@@ -15,12 +15,20 @@ function warning(title: string, lines: string[], advice = ""): Failure[] {
   return lines.length === 0 ? [] : [{ title, details: [...lines.slice(0, SHOWN_LINES), advice].join("\n") }];
 }
 
-export function waitingLines({ waiting }: Version, files: Files): Failure[] {
-  const lines = Object.entries(files).flatMap(([file, text]) => {
-    const code = text.replace(new RegExp(waiting.not_code, "g"), (match) => match.replace(/[^\n]/g, ""));
-    return code.split("\n").flatMap((line, at) => (line.match(waiting.pattern) ? quoted(file, at + 1, files) : []));
+function linesOf(rule: LineRule, files: Files): string[] {
+  return Object.entries(files).flatMap(([file, text]) => {
+    const code = text.replace(new RegExp(rule.not_code, "g"), (match) => match.replace(/[^\n]/g, ""));
+    return code.split("\n").flatMap((line, at) => (line.match(rule.pattern) ? quoted(file, at + 1, files) : []));
   });
-  return warning("Your code seems to wait or schedule work outside the host", lines, waiting.advice);
+}
+
+export function waitingLines({ waiting }: Version, files: Files): Failure[] {
+  return warning("Your code seems to wait or schedule work outside the host", linesOf(waiting, files), waiting.advice);
+}
+
+export function sharedState({ shared_state }: Version, files: Files): Failure[] {
+  const lines = shared_state.flatMap((rule) => linesOf(rule, files));
+  return warning("Your code has global or static variables", lines, shared_state[0]?.advice);
 }
 
 export function typeErrors(problems: Problem[], files: Files): Failure[] {

@@ -82,6 +82,7 @@ export class Report {
   readonly #warning = element("div", { className: "ex-warning", ariaLive: "polite" });
   readonly #failures = element("div", { className: "ex-failures" });
   readonly #explanation = element("div", { className: "ex-explanation" });
+  readonly #afterExplanation = element("div", {});
   readonly #printed = element("pre", { tabIndex: 0 });
   readonly #output = element(
     "details",
@@ -93,7 +94,7 @@ export class Report {
 
   constructor(run: HTMLElement) {
     this.element.append(this.#status, this.#progress, this.#bar, this.#warning);
-    this.element.append(this.#failures, run, this.#output, this.#explanation);
+    this.element.append(this.#failures, run, this.#output, this.#explanation, this.#afterExplanation);
   }
 
   clear(): void {
@@ -101,6 +102,7 @@ export class Report {
     this.#warning.replaceChildren();
     this.#failures.replaceChildren();
     this.#explanation.replaceChildren();
+    this.#afterExplanation.replaceChildren();
     this.showPrinted("");
   }
 
@@ -138,6 +140,11 @@ export class Report {
 
   showWarning(warning: Failure, workspace: Workspace): void {
     this.#warning.append(described(warning, workspace));
+  }
+
+  /** For what is often harmless, and so must not come before the failure. */
+  showLastWarning(warning: Failure, workspace: Workspace): void {
+    this.#afterExplanation.append(element("div", { className: "ex-warning" }, described(warning, workspace)));
   }
 
   /** Shows nothing if the report is cleared before the warnings are known. */

@@ -382,7 +382,8 @@ class Claims(TestCase):
         plans = dict.fromkeys([0, 1001, 1002], "")
         answer = Answer(replace(EXERCISES["relay"], plans=plans, seed=500, wrong=()), Path("answer"))
         self.enterContext(mock.patch.object(build, "faults_of", return_value=build.Faults(sweep=range(40, 43))))
-        verdicts = [verdict(seeds=6), verdict(seeds=2), verdict("one-holder", 1), *(verdict(seeds=n) for n in (94, 1, 2))]
+        verdicts = [verdict(seeds=count) for count in (6, 2, 94, 1, 2)]
+        verdicts.insert(2, verdict("one-holder", 1))
         with mock.patch.object(build, "simulate", side_effect=verdicts) as simulate:
             found = runs.first_failure(answer, runs.runs_of(answer.exercise))
         self.assertEqual([call.args[2:4] for call in simulate.call_args_list],

@@ -61,10 +61,12 @@ def typed_in(transcript: str) -> list[str]:
 
 
 def scripts_in(page: str) -> list[str]:
-    """Shell blocks, the commands of console blocks, and inline code that begins with a standard program."""
+    """Shell blocks, the commands of console blocks and of tables, and inline code that runs a standard program."""
     scripts = re.findall(rf"`((?:curl|{'|'.join(COMMON_FLAGS)}) [^`\n]+)`", page)
     for language, text in re.findall(r"(?ms)^ *```(sh|bash|shell|console|text(?=\n\./lab ))\n(.*?)^ *```", page):
         scripts += typed_in(text) if language == "console" else [text]
+    for rows in re.findall(r"(?m)^\| command \| what it does \|\n((?:\|.*\n)+)", page):
+        scripts += re.findall(r"(?m)^\| `([^`]+)`", rows)
     return scripts
 
 
@@ -107,10 +109,13 @@ class Portable(unittest.TestCase):
             with self.subTest(str(file.relative_to(ROOT))):
                 self.assertEqual([problem for script in own for problem in problems_in(script)], [])
 
-    def test_no_command_of_the_book_has_a_comment(self):
+    def test_no_command_has_a_comment(self):
         """An interactive zsh passes # and the words after it to the command."""
-        scripts = [script for page in ROOT.glob("src/**/*.md") for script in scripts_in(page.read_text())]
-        self.assertEqual([script for script in scripts if re.search(r"(^|\s)# ", script)], [])
+        quoted_or_here_document = r"""(?ms)<<-? *['"]?(\w+).*?^\s*\1$|'[^']*'|"[^"]*\""""
+        for page in documents():
+            with self.subTest(str(page.relative_to(ROOT))):
+                scripts = [re.sub(quoted_or_here_document, "_", script) for script in scripts_in(page.read_text())]
+                self.assertEqual(re.findall(r"(?m)(?:^|\s)(#.*)", "\n".join(scripts)), [])
 
     def test_what_a_mac_lacks_is_found(self):
         for page, expected in {
@@ -119,6 +124,7 @@ class Portable(unittest.TestCase):
             "```sh\nfor n in 1; do A=1 sudo shuf f | grep -oP x; done\n```": ["shuf", "grep -oP"],
             '```sh\nmake -j"$(nproc)" $(date -d now)\n```': ["date -d", "nproc"],
             "Run `sed -i s/a/b/ file` with a `timeout`.": ["sed -i"],
+            "| command | what it does |\n|---|---|\n| `nproc` | Has no `timeout`. |\n": ["nproc"],
             "```sh\ncurl http://a/b?c=1\ncurl 'http://a/b?c=1' --timeout 1 | tail -2\n```": ["http://a/b?"],
         }.items():
             self.assertEqual([problem for script in scripts_in(page) for problem in problems_in(script)], expected)

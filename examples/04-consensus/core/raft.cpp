@@ -42,7 +42,7 @@ void Raft::step(const core::Now& now, const Input& input, Ready& ready) noexcept
              input);
   settle(now, out);
   drop_saved_entries(now);
-  if (snapshot_writer_.is_due(config_, commit_index_)) save_snapshot(out);
+  if (snapshot_writer_.is_due(config_, commit_index_, is_left_out())) save_snapshot(out);
 }
 
 void Raft::on_start(const core::Now& now, const core::Start<Protocol>& start, Decisions& out) {

@@ -266,6 +266,7 @@ class Raft {
   void notify_if_not_member(core::NodeId node, Decisions& out);
   void notify_removed(const core::Now& now, Decisions& out);
   void on_not_member(const NotMember& notice);
+  bool is_left_out() const;
   void skip_election(const core::Now& now, Decisions& out);
 
   // rollback.cpp

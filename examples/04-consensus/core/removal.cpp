@@ -30,12 +30,17 @@ void Raft::on_not_member(const NotMember& notice) {
   if (is_founded() && (!removal_ || notice.index > removal_->index)) removal_ = notice;
 }
 
+/// Whether this node is no member, and no leader is bringing it up to date to make it one.
+bool Raft::is_left_out() const {
+  return leader_ == core::NodeId{} && (is_removed() || !is_member(members(), config_.self));
+}
+
 /// The election timeout of a node that must not start an election. A learner never requests votes,
 /// so it pings the members to find out whether it was removed.
 void Raft::skip_election(const core::Now& now, Decisions& out) {
   become_follower(now, out);
   reset_election_timer(now);
-  if (is_removed() || !is_member(members(), config_.self)) return;
+  if (is_left_out()) return;
   for (const core::Peer& member : everyone(members())) {
     if (member.id != config_.self) say_at_once(member.id, Ping{}, out);
   }

@@ -21,12 +21,13 @@ void add_part(SnapshotWriter::Received& state, const SnapshotPart& part) {
 
 /// A snapshot is due when the log has grown by more than the last snapshot's size, which bounds
 /// both the rewritten bytes and the disk. The leader stops sending a snapshot that the log has
-/// overtaken, so such a snapshot does not count as in progress.
-bool SnapshotWriter::is_due(const Config& config, Index commit_index) const {
+/// overtaken, or whose receiver has left the cluster, so such a snapshot is not in progress.
+bool SnapshotWriter::is_due(const Config& config, Index commit_index, bool is_left_out) const {
   const auto* receiving = std::get_if<Receiving>(&state_);
-  const bool is_overtaken =
-      receiving != nullptr && receiving->state.head.last_included_index <= commit_index;
-  if (!std::holds_alternative<Idle>(state_) && !is_overtaken) return false;
+  const bool is_abandoned =
+      receiving != nullptr &&
+      (is_left_out || receiving->state.head.last_included_index <= commit_index);
+  if (!std::holds_alternative<Idle>(state_) && !is_abandoned) return false;
   return log_growth_.is_snapshot_due(config.snapshot_bytes + saved_bytes_);
 }
 

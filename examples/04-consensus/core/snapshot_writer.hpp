@@ -5,7 +5,7 @@
 //        -> Receiving -> CommittingReceived -> Idle
 //
 // The leader's snapshot displaces an unfinished snapshot in any state but CommittingReceived. The
-// node's own snapshot displaces only a Receiving that the log has overtaken. A full disk can end
+// node's own snapshot displaces only a Receiving that no leader will finish. A full disk can end
 // any state.
 #pragma once
 
@@ -45,7 +45,7 @@ class SnapshotWriter {
   explicit SnapshotWriter(core::WriteSeq last_write = {}) : last_write_(last_write) {}
 
   void count_applied(std::uint64_t bytes) { log_growth_.add(bytes); }
-  bool is_due(const Config& config, Index commit_index) const;
+  bool is_due(const Config& config, Index commit_index, bool is_left_out) const;
   void before_apply(const Machine& machine, const Operation& operation);
   void on_room(const core::Room& room);
 

@@ -311,6 +311,21 @@ TEST(Snapshots, ADisplacedSnapshotIsSavedWhenTheLogOvertakesTheLeadersSnapshot) 
   EXPECT_EQ(cluster.node(2).log().base_index(), 2U);
 }
 
+TEST(Snapshots, ADisplacedSnapshotIsSavedWhenTheNodeIsRemovedDuringTheTransfer) {
+  TestCluster cluster(3, small_log());
+  const Entry large{{1}, Change{kv::Put{"k", core::Bytes(std::string(300, 'x')), {}}}};
+  cluster.hold_disk(2);
+  cluster.tell(2, 1, AppendEntries{{1}, 0, {}, {large}, 1});
+  cluster.tell(2, 1, InstallSnapshot{{1}, 5, {1}, 0, false, {SnapshotHead{5, {1}, {}, 0}}});
+  cluster.tell(2, 1, NotMember{{1}, 6});
+  for (int i = 0; i < 10; ++i) cluster.sync(2);
+  EXPECT_FALSE(cluster.has_snapshot(2))
+      << "a leader that adds the node again must not be interrupted";
+  cluster.time_out(2);
+  for (int i = 0; i < 10; ++i) cluster.sync(2);
+  EXPECT_TRUE(cluster.has_snapshot(2));
+}
+
 TEST_F(SnapshotTransfer, ADuplicateAcknowledgmentSendsNothing) {
   const InstallSnapshot chunk = cluster_.under_way<InstallSnapshot>(slow_).at(0);
   cluster_.tell(leader_, slow_,

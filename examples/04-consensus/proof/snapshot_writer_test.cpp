@@ -32,19 +32,19 @@ class DisplacedSnapshot : public testing::Test {
 };
 
 TEST_F(DisplacedSnapshot, IsDueAgainWhenTheLogOvertakesTheLeadersSnapshot) {
-  EXPECT_FALSE(writer_.is_due(config_, leaders_index - 1));
-  EXPECT_TRUE(writer_.is_due(config_, leaders_index));
+  EXPECT_FALSE(writer_.is_due(config_, leaders_index - 1, false));
+  EXPECT_TRUE(writer_.is_due(config_, leaders_index, false));
 }
 
 TEST_F(DisplacedSnapshot, IsNotDueAfterTheLeadersSnapshotIsDurable) {
   receive({Term{1}, leaders_index, Term{1}, 1, true, {}});
   EXPECT_TRUE(std::holds_alternative<SnapshotWriter::Received>(persist_last_write()));
-  EXPECT_FALSE(writer_.is_due(config_, leaders_index));
+  EXPECT_FALSE(writer_.is_due(config_, leaders_index, false));
 }
 
 TEST_F(DisplacedSnapshot, IsDueAgainWhenTheLeadersSnapshotDoesNotFit) {
   writer_.on_room({false, {{.last_write = ready_.writes.back().seq, .abandoned = true}}});
-  EXPECT_TRUE(writer_.is_due(config_, leaders_index - 1));
+  EXPECT_TRUE(writer_.is_due(config_, leaders_index - 1, false));
 }
 
 }  // namespace

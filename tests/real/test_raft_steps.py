@@ -69,7 +69,7 @@ HOMEWORK_MISTAKES = [
     ("RejectsASnapshotFromAnEarlierTerm", ON_SNAPSHOT, f"{ON_SNAPSHOT}False and "),
     ("ASnapshotCountsAsAHeartbeat", "self.reset_election_timer()\n        if request.snap", "if request.snap"),
     ("ElectionsCountTheEntriesInTheSnapshot", "Entry(snapshot.last_term,", "Entry(0,"),
-    ("ASnapshotHasTheTermOfItsLastEntry", "= self.term_at(self.last_applied)", "= self.current_term"),
+    ("ASnapshotHasTheTermOfItsLastEntry", "=self.term_at(self.last_applied)", "=self.current_term"),
     ("AcceptsEntriesFromALeader*", "self.position(index) < 0 or", "self.position(index) >= 0 and"),
     ("KeepsTheEntriesAfterAMatchingSnapshot", "if matches", "if snapshot.last_index == self.last_applied"),
     ("RepeatsALostSnapshot*", "self.saved_snapshot()))", "self.saved_snapshot())); self.peers.remove(peer)"),

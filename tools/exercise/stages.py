@@ -1,11 +1,10 @@
-"""Stages: the versions through which a system's core grows. Each is a directory, or edits to the previous stage."""
+"""Stages: the versions through which a system's core grows. Each is a directory."""
 
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any
 
-import diffs
 import markers
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -78,11 +77,6 @@ def read_stages(table: Table, names: Sequence[str], language: str, root: Path) -
         if not any((root / folder / name).exists() for name in names):
             continue
         sources = {name: (root / folder / name).read_text("utf-8") for name in names}
-        if "edits" in one:
-            try:
-                sources = diffs.edit(one["edits"], found[-1].files)
-            except ValueError as error:
-                raise Broken(f"an edit of the stage {one['name']} does not apply: {error}") from error
         stage = Stage(one["name"], one["title"], tuple(one["keeps"]), one.get("breaks", ""), one.get("seed", -1),
                       folder, sources, tuple(one.get("set", [])), one.get("step"), one.get("advisory", ""))
         for exercise in one.get("begins", []):

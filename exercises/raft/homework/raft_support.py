@@ -1,0 +1,1 @@
+../../../examples/04-consensus/raft_support.py

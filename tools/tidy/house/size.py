@@ -14,6 +14,9 @@ FUNCTION_LINES = 70
 LINE_COLUMNS = 100
 SCRIPT_COLUMNS = 120  # no formatter breaks the lines of scripts
 
+# Readers copy an exercise's solution and support files, and splitting such a file would change what they must copy.
+COPIED_BY_READERS = re.compile(r"^examples/[^/]+/[^/]+\.(py|ts)$|/(stages|solution|homework)/|(?<!test)_support\.\w+$")
+
 SHELL_FUNCTION = re.compile(r"^(?P<indent>\s*)(?P<name>\w+)\s*\(\)")
 SCRIPT_FUNCTION = re.compile(r"^(?P<indent>\s*)(?:export\s+)?(?:async\s+)?function\s+(?P<name>\w+)")
 
@@ -21,7 +24,7 @@ SCRIPT_FUNCTION = re.compile(r"^(?P<indent>\s*)(?:export\s+)?(?:async\s+)?functi
 def check(source: Source) -> Iterator[Problem]:
     if not source.is_source:
         return
-    if len(source.lines) > FILE_LINES:
+    if len(source.lines) > FILE_LINES and not COPIED_BY_READERS.search(source.path):
         message = f"{len(source.lines)} lines, {FILE_LINES} are allowed: split it by subject"
         yield Problem(source.path, FILE_LINES, "file-lines", message)
     columns = LINE_COLUMNS if source.is_cpp else SCRIPT_COLUMNS

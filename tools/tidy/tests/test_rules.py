@@ -45,6 +45,13 @@ class Sizes(unittest.TestCase):
         self.assertEqual(rules_broken("lib/core/a.hpp", "int a;\n" * 600), set())
         self.assertEqual(rules_broken("lib/core/a.hpp", "int a;\n" * 601), {"file-lines"})
 
+    def test_only_a_file_that_readers_copy_may_be_longer(self):
+        for path, is_exempt in [("examples/02-store/node.py", True), ("exercises/raft/homework/node.ts", True),
+                                ("lib/node/node_support.py", True), ("lib/disk/test_support.hpp", False),
+                                ("examples/02-store/programs/page/page.js", False)]:
+            with self.subTest(path):
+                self.assertEqual(list(size.check(Source(path, "a\n" * 601))) == [], is_exempt)
+
     def test_a_line_of_101_columns_is_too_long(self):
         self.assertEqual(rules_broken("lib/core/a.hpp", "// " + "x" * 97), set())
         self.assertEqual(rules_broken("lib/core/a.hpp", "// " + "x" * 98), {"line-columns"})

@@ -73,6 +73,7 @@ class AppendEntriesReply:
     conflict_index: int = 0  # after a failed consistency check: resend from here
 
 
+# ANCHOR: pre-vote
 @dataclass
 class RequestPreVote:
     """Optional (section 9.6 of Ongaro's dissertation): would you vote for me? Neither side changes its term or vote."""
@@ -87,6 +88,7 @@ class RequestPreVoteReply:
     term: int  # the sender's own
     asked_term: int  # of the request
     vote_granted: bool
+# ANCHOR_END: pre-vote
 
 
 Message = RequestVote | RequestVoteReply | AppendEntries | AppendEntriesReply | RequestPreVote | RequestPreVoteReply

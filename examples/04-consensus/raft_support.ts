@@ -39,6 +39,7 @@ export type AppendEntriesReply = {
   conflictIndex?: number; // after a failed consistency check: resend from here
 };
 
+// ANCHOR: pre-vote
 /**
  * Optional (section 9.6 of Ongaro's dissertation): would you vote for me in `term`, which is one after mine?
  * Neither side changes its term or its vote.
@@ -51,6 +52,7 @@ export type RequestPreVoteReply = {
   askedTerm: number;
   voteGranted: boolean;
 };
+// ANCHOR_END: pre-vote
 
 export type Message =
   | RequestVote

@@ -69,6 +69,7 @@ struct AppendEntriesReply {
   Index conflict_index = 0;  // after a failed consistency check: resend from here
 };
 
+// ANCHOR: pre-vote
 /// Optional (section 9.6 of Ongaro's dissertation): would you vote for me in `term`, which is one
 /// after mine? Neither side changes its term or its vote.
 struct RequestPreVote {
@@ -82,6 +83,7 @@ struct RequestPreVoteReply {
   Term asked_term = 0;  // of the request
   bool vote_granted = false;
 };
+// ANCHOR_END: pre-vote
 
 using Message = std::variant<RequestVote, RequestVoteReply, AppendEntries, AppendEntriesReply,
                              RequestPreVote, RequestPreVoteReply>;

@@ -1,6 +1,9 @@
 // The scripted tests of the optional steps 6 and 7. node_test.cpp explains the notation.
 //
-// They set snapshot_threshold() to 3, and accept a snapshot that is taken one entry late.
+// They set snapshot_threshold() to 3, and accept a snapshot that is taken one entry late. A message
+// states only what its test has done or observed, so the helpers verify each step of a setup.
+#include <functional>
+#include <map>
 #include <set>
 
 #include "positions.hpp"
@@ -22,18 +25,76 @@ class Step6 : public Positions {
     return log;
   }
 
-  /// Sends the snapshot after `commands`. Returns the acknowledged match_index, or 0.
-  Index install(Term term, const std::string& commands, Term last_term,
-                std::vector<SnapshotPart> parts = {}) {
+  /// Sends an AppendEntries that continues the node's log.
+  void accept(const AppendEntries& request) {
+    const Index last = request.prev_log_index + request.entries.size();
+    REQUIRE(append(request) == last,
+            "This request needs a success with match_index " + text_of(last) + ".");
+  }
+
+  /// Sends the snapshot after `commands`.
+  void offer(Term term, const std::string& commands, Term last_term,
+             std::vector<SnapshotPart> parts = {}) {
     const Index last = commands.size();
     parts.insert(parts.begin(), SnapshotHead{last, last_term, {}});
     parts.emplace_back(MachinePart{kv::Pair{"key", core::Bytes(commands), last}});
     parts.emplace_back(MachinePart{kv::Changes{last}});
-    const std::uint32_t leader = leader_of(term);
-    take<Appended>(leader);
-    receive(leader, InstallSnapshot{term, last, last_term, 0, true, parts});
-    const auto replies = take<Appended>(leader);
-    return replies.empty() || replies.back().term != term ? 0 : replies.back().match_index;
+    take<Appended>(leader_of(term));
+    receive(leader_of(term), InstallSnapshot{term, last, last_term, 0, true, parts});
+  }
+
+  /// The same, and the node must acknowledge it. It may also acknowledge all that it has applied.
+  void install(Term term, const std::string& commands, Term last_term,
+               const std::vector<SnapshotPart>& parts = {}) {
+    const Index last = commands.size();
+    const Index highest = std::max<Index>(last, applied().size());
+    offer(term, commands, last_term, parts);
+    const auto replies = take<Appended>(leader_of(term));
+    const Appended reply = replies.empty() ? Appended{} : replies.back();
+    REQUIRE_OF_LAST(reply.term == term && reply.match_index >= last && reply.match_index <= highest,
+                    "on_install_snapshot (TypeScript: onInstallSnapshot) must reply with an "
+                    "AppendEntriesReply: success in term " +
+                        text_of(term) + ", with match_index " + text_of(last) + ".");
+  }
+
+  /// The node has acknowledged these commands, the last in term 1. The leader now commits them.
+  void require_entries(Term term, const std::string& commands, const std::string& rule) {
+    const Index last = commands.size();
+    REQUIRE(append({term, last, {1}, {}, last}),
+            "The node acknowledged entry " + text_of(last) +
+                ", but does not accept a heartbeat that follows it.\n" + rule);
+    REQUIRE_APPLIED(commands, rule);
+  }
+
+  /// Runs a case twice, because a restart shows what is on the disk but also repairs the memory.
+  void with_and_without_restart(const std::function<void()>& prepare,
+                                const std::function<void()>& check) {
+    prepare();
+    if (!HasFailure()) check();
+    if (HasFailure()) return;
+    summarize("the test repeats this case with a new node 1, to check what it has saved", [&] {
+      replace_node();
+      prepare();
+    });
+    restart();
+    check();
+  }
+
+  /// `late` reaches a node that has "abc" in its snapshot, and "d" in its log.
+  void require_safety_after(const AppendEntries& late) {
+    Index match_index = 0;
+    const auto prepare = [&] {
+      install({1}, "abc", {1});
+      accept({{1}, 3, {1}, entries("d"), 3});
+      match_index = append(late).value_or(0);
+      REQUIRE_OF_LAST(match_index <= std::max<Index>(late.prev_log_index + late.entries.size(), 3),
+                      "The reply acknowledges more than the request and the snapshot contain.");
+      REQUIRE_APPLIED("abc", "The late request commits nothing.");
+    };
+    with_and_without_restart(prepare, [&] {
+      require_entries({1}, match_index == 5 ? "abcde" : "abcd",
+                      "Skip the entries that are in the snapshot, and treat the others as usual.");
+    });
   }
 
   /// Plays node 2 with `log` until it gets a snapshot. Term 0: it got none.
@@ -49,34 +110,59 @@ class Step6 : public Positions {
 
   Term lead() {
     Term term;
-    summarize("node 1 wins the next election", [&] { term = elect(); });
+    summarize("node 1 starts an election, and nodes 2 and 3 vote for it", [&] {
+      term = elect();
+      REQUIRE(term != Term{}, "The node has no leader, but it starts no election.");
+    });
     return term;
   }
 
-  /// Nodes 3 and 4 acknowledge all that the leader sends.
-  void replicate() {
-    summarize("nodes 3 and 4 acknowledge the leader's new entries", [&] {
-      for (int round = 0; round < 5; ++round) {
+  /// These nodes acknowledge all that the leader sends, which must reach the end of its log.
+  void replicate(const std::vector<core::NodeId>& followers = {{3}, {4}}) {
+    const Index last = last_saved_index();
+    summarize("node 1 replicates its log to " + sim::node_list(followers), [&] {
+      std::map<core::NodeId, Index> reached;
+      for (int round = 1; round <= 5; ++round) {
         wait(heartbeat_ms);
-        for (const std::uint32_t id : {3U, 4U}) {
-          for (const auto& sent : take<AppendEntries>(id)) {
-            receive(id, Appended{sent.term, sent.prev_log_index + sent.entries.size()});
+        for (const core::NodeId id : followers) {
+          for (const Appended& reply : acknowledgments_from(id.value)) {
+            reached[id] = std::max(reached[id], reply.match_index);
+            receive(id.value, reply);
           }
+          REQUIRE_OF_LAST(round < 5 || reached[id] >= last,
+                          "The leader's log ends at index " + text_of(last) +
+                              ", but after five heartbeats, its requests to " + label(id) +
+                              " reach only index " + text_of(reached[id]) +
+                              ".\nDoes batch get a position in the list, or an index?");
         }
       }
     });
+  }
+
+ private:
+  std::vector<Appended> acknowledgments_from(std::uint32_t id) {
+    std::vector<Appended> replies;
+    for (const InstallSnapshot& sent : take<InstallSnapshot>(id)) {
+      replies.push_back({sent.term, sent.last_included_index});
+    }
+    for (const AppendEntries& sent : take<AppendEntries>(id)) {
+      replies.push_back({sent.term, sent.prev_log_index + sent.entries.size()});
+    }
+    return replies;
   }
 };
 
 TEST_F(Step6, AFollowerCompactsItsLog) {
   std::set<Index> snapshots;
   for (Index last = 1; last <= 9; ++last) {
-    append({{1}, last - 1, {last == 1 ? 0U : 1U}, entries("x"), last});
-    REQUIRE(last <= snapshot_index() + 4, "The node has applied " + text_of(last) +
-                                              " entries, and its disk still has " +
-                                              text_of(last - snapshot_index()) +
-                                              " of them.\nsnapshot_threshold() is 3 here, so a "
-                                              "snapshot should have replaced at least 3.");
+    accept({{1}, last - 1, {last == 1 ? 0U : 1U}, entries("x"), last});
+    REQUIRE_APPLIED(std::string(last, 'x'),
+                    "The leader has committed entry " + text_of(last) + ".");
+    REQUIRE(last <= snapshot_index() + 4,
+            "The node has applied " + text_of(last) + " entries, and " +
+                text_of(last - snapshot_index()) +
+                " of them are in no saved snapshot.\n"
+                "snapshot_threshold() is 3 here, so a snapshot should have replaced at least 3.");
     if (snapshot_index() > 0) snapshots.insert(snapshot_index());
     REQUIRE(snapshots.size() <= last / 2,
             "The node takes snapshots too often. Apply snapshot_threshold() entries, here 3, "
@@ -88,27 +174,26 @@ TEST_F(Step6, ALeaderCompactsItsLogAlthoughAFollowerIsDown) {
   lead();
   for (const char command : std::string("abcde")) write({command});
   replicate();
-  REQUIRE_APPLIED("abcde", "A majority has acknowledged all five commands.");
+  REQUIRE_APPLIED("abcde", "Nodes 3 and 4 have acknowledged all that the leader has saved.");
   REQUIRE(snapshot_index() > 0, "The leader has applied five commands, but has saved no snapshot.");
 }
 
 TEST_F(Step6, RestartsFromItsSnapshotAndTheEntriesAfterIt) {
-  append({{1}, 0, {0}, entries("abcdef"), 4});
-  append({{1}, 6, {1}, entries("g"), 4});
+  accept({{1}, 0, {0}, entries("abcdef"), 4});
+  accept({{1}, 6, {1}, entries("g"), 4});
+  REQUIRE_APPLIED("abcd", "The leader has committed four entries.");
   REQUIRE(snapshot_index() > 0, "The node has applied four entries, but has saved no snapshot.");
   REQUIRE(snapshot_index() <= 4, "Only four entries are applied, so the snapshot claims too many.");
   restart();
   REQUIRE_APPLIED(std::string("abcd").substr(0, snapshot_index()),
                   "A snapshot must hold the state at exactly its last index.");
-  REQUIRE(append({{1}, 7, {1}, {}, 7}), "The node acknowledged entry 7, and lost it in a restart.");
-  REQUIRE_APPLIED("abcdefg",
-                  "After a restart, apply exactly the entries that follow the snapshot.");
+  require_entries(
+      {1}, "abcdefg",
+      "Save the entries after a snapshot with it, and apply exactly those after a restart.");
 }
 
 TEST_F(Step6, InstallsAndSavesASnapshot) {
-  REQUIRE(install({2}, "ab", {1}) == 2,
-          "on_install_snapshot (TypeScript: onInstallSnapshot) must reply with an "
-          "AppendEntriesReply: success in term 2, with match_index 2.");
+  install({2}, "ab", {1});
   REQUIRE_APPLIED("ab", "The snapshot must replace the state machine.");
   restart();
   REQUIRE_APPLIED("ab", "The node acknowledged a snapshot, so the snapshot must survive a crash.");
@@ -118,14 +203,15 @@ TEST_F(Step6, ContinuesAfterAnInstalledSnapshot) {
   install({1}, "ab", {1});
   REQUIRE(append({{1}, 2, {1}, entries("cd"), 3}) == 4U, "Entries 3 and 4 follow the snapshot.");
   REQUIRE(!has_entry({2}, 4, {2}), "Entry 4 has term 1, so the consistency check must fail.");
-  append({{2}, 3, {1}, {entry(2, "X")}, 4});
+  accept({{2}, 3, {1}, {entry(2, "X")}, 4});
   REQUIRE_APPLIED("abcX", "The leader of term 2 has replaced entry 4, and committed it.");
 }
 
 TEST_F(Step6, RejectsASnapshotFromAnEarlierTerm) {
   append({{2}, 0, {0}, {}, 0});
-  install({1}, "ab", {1});
+  offer({1}, "ab", {1});
   REQUIRE_APPLIED("", "The snapshot came from a deposed leader.");
+  REQUIRE(snapshot_index() == 0, "The node saved the snapshot of a deposed leader.");
   REQUIRE(!take<Stale>(5).empty() || !take<Mismatch>(5).empty(),
           "Reply with a failure, so that the deposed leader learns the current term.");
 }
@@ -153,25 +239,20 @@ TEST_F(Step6, ElectionsCountTheEntriesInTheSnapshot) {
 TEST_F(Step6, ASnapshotHasTheTermOfItsLastEntry) {
   Log log = entries("abcd");
   log.push_back(entry(2, "e"));
-  append({{3}, 0, {0}, log, 4});
+  accept({{3}, 0, {0}, log, 4});
   lead();
   const InstallSnapshot sent = snapshot_for({});
+  REQUIRE_OF_LAST(sent.done, "Node 2 has an empty log, but it got no snapshot.");
   REQUIRE_OF_LAST(sent.last_included_term == Term{1},
                   "Node 2 needs a snapshot with last_term 1, the term of its last entry.");
 }
 
+TEST_F(Step6, SurvivesALateRequestThatLiesInsideTheSnapshot) {
+  require_safety_after({{1}, 0, {0}, entries("ab"), 0});
+}
+
 TEST_F(Step6, SurvivesALateRequestThatBeginsInsideTheSnapshot) {
-  install({1}, "abc", {1});
-  append({{1}, 3, {1}, entries("d"), 3});
-  for (const auto& late : {AppendEntries{{1}, 0, {0}, entries("ab"), 0},
-                           AppendEntries{{1}, 1, {1}, entries("bcde"), 0}}) {
-    const Index last = late.prev_log_index + late.entries.size();
-    REQUIRE(append(late).value_or(0) <= std::max<Index>(last, 3),
-            "The reply acknowledges more than the request and the snapshot contain.");
-    REQUIRE(has_entry({1}, 4, {1}), "A late request deleted entry 4, which was acknowledged.");
-  }
-  append({{1}, 4, {1}, entries("e"), 5});
-  REQUIRE_APPLIED("abcde", "Two late requests repeated entries that are in the snapshot.");
+  require_safety_after({{1}, 1, {1}, entries("bcde"), 0});
 }
 
 TEST_F(Step6, AcceptsEntriesFromALeaderThatMissedItsReplies) {
@@ -185,37 +266,57 @@ TEST_F(Step6, AcceptsEntriesFromALeaderThatMissedItsReplies) {
 }
 
 TEST_F(Step6, AnOldSnapshotUndoesNothing) {
-  append({{1}, 0, {0}, entries("abx"), 2});
-  const Index match_index = install({2}, "a", {1});
-  REQUIRE_OF_LAST(match_index == 1 || match_index == 2,
-                  "Acknowledge the snapshot, but not entry 3, which this leader may lack.");
-  REQUIRE_APPLIED("ab", "The snapshot was older than the node's state machine.");
+  const std::string rule = "A snapshot of committed entries must change neither log nor state.";
+  const auto prepare = [&] {
+    accept({{1}, 0, {0}, entries("abx"), 2});
+    install({2}, "a", {1});
+    REQUIRE_APPLIED("ab", rule);
+  };
+  with_and_without_restart(prepare, [&] { require_entries({2}, "abx", rule); });
+}
+
+TEST_F(Step6, AnOldSnapshotDoesNotReplaceANewerSnapshot) {
+  const auto install_old = [&] {
+    for (const char* commands : {"ab", "abc"}) install({1}, commands, {1});
+    REQUIRE_APPLIED("abcd",
+                    "Entries 1 to 4 came in a snapshot, so they count as committed. "
+                    "An older snapshot must change nothing.");
+  };
+  install({1}, "abcd", {1});
+  install_old();
+  restart();
+  REQUIRE_APPLIED("abcd", "An older snapshot must not replace the snapshot on the disk.");
+  install_old();
 }
 
 TEST_F(Step6, KeepsTheEntriesAfterAMatchingSnapshot) {
-  append({{1}, 0, {0}, entries("abcd"), 0});
-  install({1}, "ab", {1});
-  REQUIRE(has_entry({1}, 4, {1}), "A late snapshot deleted entries that were acknowledged.");
-  restart();
-  REQUIRE(append({{1}, 4, {1}, {}, 4}), "The entries after the snapshot were not saved with it.");
-  REQUIRE_APPLIED("abcd", "Entries 3 and 4 follow the snapshot.");
+  const auto prepare = [&] {
+    accept({{1}, 0, {0}, entries("abcd"), 0});
+    install({2}, "ab", {1});
+  };
+  with_and_without_restart(prepare, [&] {
+    require_entries({2}, "abcd",
+                    "If the log has a snapshot's last entry, take the snapshot's state, "
+                    "and keep and save the later entries.");
+  });
 }
 
 TEST_F(Step6, DiscardsTheEntriesAfterAConflictingSnapshot) {
-  for (const bool restarts : {false, true}) {
-    if (restarts) replace_node();
-    append({{1}, 0, {0}, entries("abcd"), 0});
+  const auto prepare = [&] {
+    accept({{1}, 0, {0}, entries("abcd"), 0});
     install({2}, "abX", {2});
-    if (restarts) restart();
+    REQUIRE_APPLIED("abX", "The snapshot must replace the state machine.");
+  };
+  with_and_without_restart(prepare, [&] {
     REQUIRE(next_election().last_log_index == 3,
             "Entry 3 had term 1, but the snapshot ends with term 2 there.\n"
-            "Entry 4 followed the conflicting entry, so it must be deleted too.");
-  }
+            "Entry 4 followed the conflicting entry, so the log must now end at index 3.");
+  });
 }
 
 TEST_F(Step6, SendsTheStateAtTheIndexOfTheSnapshot) {
   install({1}, "abc", {1});
-  append({{1}, 3, {1}, entries("d"), 4});
+  accept({{1}, 3, {1}, entries("d"), 4});
   lead();
   const InstallSnapshot sent = snapshot_for(entries("ab"));
   REQUIRE_OF_LAST(sent.done, "Node 2 lacks entry 3, which is compacted, but it got no snapshot.");
@@ -229,13 +330,39 @@ TEST_F(Step6, SendsTheStateAtTheIndexOfTheSnapshot) {
 
 TEST_F(Step6, RepeatsALostSnapshotAndThenSendsEntries) {
   install({1}, "abc", {1});
-  append({{1}, 3, {1}, entries("d"), 3});
+  accept({{1}, 3, {1}, entries("d"), 3});
   const Term term = lead();
-  snapshot_for(entries("ab"));
+  REQUIRE(snapshot_for(entries("ab")).done, "Node 2 lacks entry 3, but it got no snapshot.");
   tell("that snapshot is lost");
   REQUIRE(snapshot_for(entries("ab")).done, "Node 2 still needs the snapshot, but did not get it.");
   receive(2, Appended{term, 3});
   require_catch_up(2, entries("abc"), entries("abcd"), "Node 2 has acknowledged the snapshot.");
+}
+
+TEST_F(Step6, CatchesUpAFollowerThatLacksOnlyTheLastEntryOfTheSnapshot) {
+  const Entry command = entry(lead().value, "x");
+  Log log;  // of node 2
+  for (int writes = 0; writes < 5 && snapshot_index() == 0; ++writes) {
+    replicate({{2}});
+    log.resize(last_saved_index(), command);
+    write("x");
+    replicate();
+  }
+  const Index missing = log.size() + 1;
+  take<AppendEntries>(2);
+  tell("node 2 has not received entry " + text_of(missing) + ", and node 1 " +
+       (snapshot_index() > 0 ? "has a snapshot up to index " + text_of(snapshot_index())
+                             : "has no snapshot"));
+  for (int round = 0; round < 5 && log.size() < missing; ++round) {
+    wait(heartbeat_ms);
+    if (!take<InstallSnapshot>(2).empty()) return;
+    for (const AppendEntries& request : take<AppendEntries>(2)) receive(2, store(request, log));
+  }
+  REQUIRE_OF_LAST(log.size() >= missing, "Node 2 got neither the missing entry nor a snapshot.");
+  REQUIRE_OF_LAST(log[missing - 1] == command,
+                  "Node 2 got an entry at index " + text_of(missing) +
+                      " that is not the client's command.\n"
+                      "Is it the sentinel? A snapshot also replaces its last entry.");
 }
 
 TEST_F(Step6, ANewLeaderCommitsAfterItsSnapshot) {
@@ -244,7 +371,7 @@ TEST_F(Step6, ANewLeaderCommitsAfterItsSnapshot) {
   write("i");
   REQUIRE_APPLIED("abcdefgh", "No follower has acknowledged the new command yet.");
   replicate();
-  REQUIRE_APPLIED("abcdefghi", "A majority has acknowledged the new command.");
+  REQUIRE_APPLIED("abcdefghi", "Nodes 3 and 4 have acknowledged all that the leader has saved.");
 }
 
 // ---- Step 7: client sessions --------------------------------------------------------------------
@@ -260,6 +387,10 @@ class Step7 : public Step6 {
 
   /// The leader of term 1 sends these writes after index `previous`, and commits them.
   void commit(Index previous, const std::vector<Write>& writes) {
+    send(previous, writes, previous + writes.size());
+  }
+
+  void send(Index previous, const std::vector<Write>& writes, Index leader_commit) {
     Log log;
     for (const auto& [text, once] : writes) {
       log.push_back({{1}, Change{kv::Append{"key", core::Bytes(text)}, once}});
@@ -268,18 +399,23 @@ class Step7 : public Step6 {
       tell("entry " + text_of(index) + " is " + exercise::in_quotes(text) + ", " +
            (is_retry ? "a retry of " : "") + text_of(once));
     }
-    append({{1}, previous, {previous == 0 ? 0U : 1U}, log, previous + log.size()});
+    accept({{1}, previous, {previous == 0 ? 0U : 1U}, log, leader_commit});
   }
 
   /// The leader gets this write from a client, and must reply with that version of the key.
   void require_result(const Write& sent, kv::Version version, const std::string& why) {
     const std::uint64_t request = write(sent.text, sent.once);
-    REQUIRE(!result<Refused>(request),
-            "The leader rejected a write in a session. Call "
-            "accept_sessions (TypeScript: acceptSessions) at the start.");
     replicate();
+    const auto* refused = result<Refused>(request);
+    REQUIRE_OF_LAST(refused == nullptr || refused->reason != Refusal::invalid,
+                    "The leader rejected a write in a session. Call "
+                    "accept_sessions (TypeScript: acceptSessions) at the start.");
+    REQUIRE_OF_LAST(refused == nullptr,
+                    why + "\nBut the client got " + result_label(*refused) + ".");
     const auto* reply = result<Executed>(request);
-    REQUIRE_OF_LAST(reply != nullptr, "The write is committed, but its client got no result.");
+    REQUIRE_OF_LAST(reply != nullptr,
+                    "The client got no result, although nodes 3 and 4 have "
+                    "acknowledged all that the leader has saved.");
     REQUIRE_OF_LAST(reply->answer == Answer(kv::Stored{version}),
                     why + "\nExpected " + answer_label(kv::Stored{version}) +
                         ", but the client got " + answer_label(reply->answer) + ".");
@@ -289,6 +425,7 @@ class Step7 : public Step6 {
     commit(4, {b});
     lead();
     const InstallSnapshot sent = snapshot_for({});
+    REQUIRE_OF_LAST(sent.done, "Node 2 has an empty log, but it got no snapshot.");
     const bool has_b = sent.last_included_index == 5;
     const SessionState latest{{7}, has_b ? 2U : 1U, kv::Stored{has_b ? 4U : 1U}};
     REQUIRE_OF_LAST(std::ranges::count(sent.parts, SnapshotPart(latest)) == 1,
@@ -317,13 +454,13 @@ TEST_F(Step7, ANewLeaderRepeatsTheFirstResult) {
   lead();
   require_result(a, 1, "A retry must get the result of the first attempt.");
   if (HasFailure()) return;
-  require_result(b, 3, "This is the third write that takes effect.");
+  require_result(b, 3, "This write is new, and the two before it are in entries 1 and 2.");
 }
 
 TEST_F(Step7, AnswersARetryThatArrivesBeforeTheFirstAttemptCommits) {
   lead();
   write(a.text, a.once);
-  require_result(a, 1, "Both attempts were in the log before the first was applied.");
+  require_result(a, 1, "The retry arrived before the first attempt was committed.");
 }
 
 TEST_F(Step7, RejectsAnOlderSequenceNumber) {
@@ -342,7 +479,7 @@ TEST_F(Step7, SessionsSurviveCompactionAndARestart) {
   restart();
   commit(4, {c});
   REQUIRE_APPLIED("acbd",
-                  "Entry 5 retries a write that is in the snapshot. The snapshot must "
+                  "Entry 5 retries entry 2. A snapshot must "
                   "hold the sessions, and a restart must restore them.");
   lead();
   require_result(b, 3, "The snapshot must also hold each session's result.");
@@ -360,14 +497,51 @@ TEST_F(Step7, LaterWritesDoNotChangeTheSessionsInARestoredSnapshot) {
 }
 
 TEST_F(Step7, InstallsAndSavesTheSessionsInASnapshot) {
-  for (const bool restarts : {false, true}) {
-    if (restarts) replace_node();
+  const auto prepare = [&] {
     commit(0, {a});
     install({1}, "ab", {1}, {SessionState{{7}, 2, kv::Stored{2}}});
-    if (restarts) restart();
+  };
+  with_and_without_restart(prepare, [&] {
     commit(2, {b});
     REQUIRE_APPLIED("ab", "Entry 3 retries a write that is in the leader's snapshot.");
-  }
+  });
+}
+
+TEST_F(Step7, TakesTheSessionsOfAMatchingSnapshot) {
+  const auto prepare = [&] {
+    send(0, {a, b}, 0);
+    install({1}, "ab", {1}, {SessionState{{7}, 2, kv::Stored{2}}});
+  };
+  with_and_without_restart(prepare, [&] {
+    commit(2, {b});
+    REQUIRE_APPLIED("ab", "Entry 3 retries entry 2. The sessions go wherever the state goes.");
+  });
+}
+
+TEST_F(Step7, AnOldSnapshotKeepsNewerSessions) {
+  const auto prepare = [&] {
+    commit(0, {a, c, b, d});
+    install({1}, "a", {1}, {SessionState{{7}, 1, kv::Stored{1}}});
+  };
+  with_and_without_restart(prepare, [&] {
+    commit(4, {b});
+    REQUIRE_APPLIED("acbd",
+                    "Entry 5 retries entry 3. An old snapshot must not change the sessions.");
+  });
+}
+
+TEST_F(Step7, ASecondSnapshotKeepsIdleSessions) {
+  const auto prepare = [&] {
+    commit(0, {c, d, a, b});
+    commit(4, {{"e", {{7}, 3}}, {"f", {{7}, 4}}, {"g", {{7}, 5}}, {"h", {{7}, 6}}});
+    commit(8, {});
+  };
+  with_and_without_restart(prepare, [&] {
+    commit(8, {c});
+    REQUIRE_APPLIED("cdabefgh",
+                    "Entry 9 retries entry 1. A snapshot must hold all sessions, also "
+                    "those that have not written since the previous snapshot.");
+  });
 }
 
 TEST_F(Step7, RemembersMoreThanAThousandSessions) {

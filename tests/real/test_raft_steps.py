@@ -70,6 +70,7 @@ HOMEWORK_MISTAKES = [
     ("ASnapshotCountsAsAHeartbeat", "self.reset_election_timer()\n        if request.snap", "if request.snap"),
     ("ElectionsCountTheEntriesInTheSnapshot", "Entry(snapshot.last_term,", "Entry(0,"),
     ("ASnapshotHasTheTermOfItsLastEntry", "=self.term_at(self.last_applied)", "=self.current_term"),
+    ("*LiesInsideTheSnapshot", "# Step 4: apply", "del self.log[max(1, self.position(index) + 1) :]  #"),
     ("AcceptsEntriesFromALeader*", "self.position(index) < 0 or", "self.position(index) >= 0 and"),
     ("KeepsTheEntriesAfterAMatchingSnapshot", "if matches", "if snapshot.last_index == self.last_applied"),
     ("RepeatsALostSnapshot*", "self.saved_snapshot()))", "self.saved_snapshot())); self.peers.remove(peer)"),
@@ -80,6 +81,8 @@ HOMEWORK_MISTAKES = [
     ("RejectsAnOlderSequenceNumber", "sequence == latest.sequence", "True"),
     ("LaterWrites*InARestoredSnapshot", "dict(self.saved_snapshot().sessions)", "self.saved_snapshot().sessions"),
     ("InstallsAndSavesTheSessions*", "dict(self.saved_snapshot()", "self.sessions or dict(self.saved_snapshot()"),
+    ("TakesTheSessionsOfAMatching*", "self.compact(request.snapshot)",
+     "self.log[2:] and request.snapshot.sessions.clear(); self.compact(request.snapshot)"),
     ("RemembersMoreThanAThousandSessions", "latest is None", "latest is None or len(self.sessions) > 1000"),
 ]
 

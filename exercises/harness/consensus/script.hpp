@@ -75,6 +75,20 @@ class Script : public testing::Test, public exercise::Fixture {
     return head == nullptr ? 0 : head->last_included_index;
   }
 
+  /// Where the log on the disk ends.
+  Index last_saved_index() const {
+    std::vector<Record> records = host_.disk.contents.snapshot;
+    for (const auto& write : host_.disk.contents.log) {
+      records.insert(records.end(), write.records.begin(), write.records.end());
+    }
+    Index last = snapshot_index();
+    for (const Record& record : records) {
+      const auto* part = std::get_if<LogFrom>(&record);
+      if (part != nullptr) last = part->first + part->entries.size() - 1;
+    }
+    return last;
+  }
+
   /// For the next case of a test.
   void replace_node() {
     host_.disk = {};

@@ -181,9 +181,9 @@ function drawLesson({ at, cause_at }: Explanation, recording: Recording): HTMLEl
   }
 }
 
-/** An entry of a Raft log has the color of its term. */
+/** An entry or a snapshot of a Raft log has the color of its term. */
 function drawCell(text: string): HTMLElement {
-  const term = /^t(\d+)$/.exec(text)?.[1];
+  const term = /^(?:snapshot )?t(\d+)$/.exec(text)?.[1];
   const entry = element("span", { className: term ? "lab-chip" : "" }, ...photoIn(text), text);
   if (term) entry.dataset.tone = `series-${((Number(term) + 5) % 6) + 1}`;
   return element("td", {}, entry);

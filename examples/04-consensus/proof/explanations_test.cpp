@@ -94,6 +94,21 @@ TEST_F(RaftNarrator, TellsWhichAcknowledgmentsWereReceived) {
   EXPECT_TRUE(text.contains("nodes 3 and 4" + sentence + "(not received)\n")) << text;
 }
 
+TEST_F(RaftNarrator, KeepsAnEarlyInstallationAndDrawsItsSnapshotAsOneCell) {
+  Ready saved;
+  saved.writes.push_back(
+      {core::Lane::bulk, {}, core::WriteKind::chunk, {}, {SnapshotHead{2, {1}, {}}}});
+  for (const std::uint32_t node : {1U, 2U}) narrator_.on_output(now_, {node}, saved);
+  narrator_.on_input(now_, {1},
+                     core::Receive<Protocol>{{2}, InstallSnapshot{{1}, 2, {1}, 0, true, {}}});
+  for (int i = 0; i < 40; ++i) write(put("key-0", "a"), Executed{kv::Stored{1}});
+  const sim::Finding finding = finding_of(Rule::linearizability, "");
+  EXPECT_TRUE(events(finding).starts_with(
+      "  0.000s  node 1 received a snapshot up to index 2 from node 2\n"));
+  EXPECT_LE(narrator_.account(finding).events.size(), 20U);
+  EXPECT_EQ(narrator_.account(finding).state.at(2), "  Node 1  leader in term 1    snapshot t1");
+}
+
 TEST_F(RaftNarrator, CountsRepeatedRejections) {
   for (int i = 0; i < 3; ++i) write(put("key-0", "a"), Refused{Refusal::no_leader});
   EXPECT_EQ(events({"liveness", "", {}, {.is_overdue = true}}),

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <iterator>
+#include <ranges>
 #include <utility>
 
 #include "core/overloaded.hpp"
@@ -53,6 +54,17 @@ std::string arrow_label(const Message& message) {
           [](const auto&) { return std::string(); },
       },
       message);
+}
+
+std::string snapshot_suffix(Position snapshot) {
+  return snapshot.index == 0 ? "" : ", snapshot up to " + std::to_string(snapshot.index);
+}
+
+/// A snapshot is one cell, at the index of its last entry.
+std::string cell_of(const std::vector<Term>& log, Position snapshot, Index index) {
+  if (index == snapshot.index) return "snapshot t" + std::to_string(snapshot.term.value);
+  if (index < snapshot.index || index > log.size()) return "";
+  return log[index - 1] == Term{} ? "?" : 't' + std::to_string(log[index - 1].value);
 }
 
 std::string ids_of(const std::vector<core::Peer>& peers) {
@@ -171,8 +183,7 @@ void Narrator::on_restart(core::NodeId node, const core::Recovered<Protocol>& re
   const std::string vote =
       state.voted_for.value == 0 ? "no vote" : "vote for " + label(state.voted_for);
   add(node, "restarted; on disk: " + label(self.term) + ", " + vote + ", log up to " +
-                index_label(self.log.size()) +
-                (self.snapshot > 0 ? ", snapshot up to " + std::to_string(self.snapshot) : ""));
+                index_label(self.log.size()) + snapshot_suffix(self.snapshot));
   events_.back().kind = Kind::start;
 }
 
@@ -191,13 +202,7 @@ void Narrator::on_receive(core::NodeId node, core::NodeId from, const Message& m
     Index& highest = received_acks_[{from, node, term}];
     highest = std::max(highest, ack->match_index);
   }
-  if (const auto* chunk = std::get_if<InstallSnapshot>(&message)) {
-    const std::string sentence =
-        std::string(chunk->done ? "received the last chunk" : "received a chunk") +
-        " of the snapshot up to " + index_label(chunk->last_included_index) + ": offset " +
-        std::to_string(chunk->offset) + ", length " + std::to_string(chunk->parts.size());
-    details_.push_back({{now_, {node}, sentence, "chunk"}, {}});
-  }
+  if (const auto* chunk = std::get_if<InstallSnapshot>(&message)) on_chunk(node, from, *chunk);
   if (const auto* forward = std::get_if<Forward>(&message)) {
     on_request(node, {from, forward->id.incarnation, forward->id.number}, forward->command);
   } else if (const auto* voted = std::get_if<Voted>(&message); voted && voted->granted) {
@@ -217,11 +222,27 @@ void Narrator::on_receive(core::NodeId node, core::NodeId from, const Message& m
   }
 }
 
+void Narrator::on_chunk(core::NodeId node, core::NodeId from, const InstallSnapshot& chunk) {
+  const std::string snapshot = "snapshot up to " + index_label(chunk.last_included_index);
+  const bool is_on_raft_support = replicas_[from].snapshot.index > 0;  // its code sees no chunks
+  if (!is_on_raft_support) {
+    const std::string sentence =
+        std::string(chunk.done ? "received the last chunk" : "received a chunk") + " of the " +
+        snapshot + ": offset " + std::to_string(chunk.offset) + ", length " +
+        std::to_string(chunk.parts.size());
+    return details_.push_back({{now_, {node}, sentence, "chunk"}, {}});
+  }
+  const std::string text = label(node) + " received a " + snapshot + " from " + label(from);
+  if (chunk.done && std::ranges::count(received_snapshots_, text, &sim::Moment::text) == 0) {
+    received_snapshots_.push_back({now_, text, Kind::note, {}, sim::id_of(node)});
+  }
+}
+
 void Narrator::on_output(core::Instant at, core::NodeId node, const core::Ready<Protocol>& ready) {
   now_ = at;
   last_turn_.clear();
   for (const auto& write : ready.writes) {
-    const bool is_log = write.lane == core::Lane::control || replicas_[node].snapshot > 0;
+    const bool is_log = write.lane == core::Lane::control || replicas_[node].snapshot.index > 0;
     if (is_log || std::ranges::any_of(write.records, replaces_log)) on_write(node, write.records);
     for (const Record& record : write.records) {
       if (const auto* head = std::get_if<SnapshotHead>(&record)) {
@@ -254,7 +275,9 @@ void Narrator::on_played(core::NodeId node, core::NodeId to, const Message& mess
   if (const auto* append = std::get_if<AppendEntries>(&message)) {
     place_entry(replicas_[node].log, {append->prev_log_term, append->prev_log_index});
   } else if (const auto* sent = std::get_if<InstallSnapshot>(&message)) {
-    place_entry(replicas_[node].log, {sent->last_included_term, sent->last_included_index});
+    const Position last{sent->last_included_term, sent->last_included_index};
+    place_entry(replicas_[node].log, last);
+    if (last.index > replicas_[node].snapshot.index) replicas_[node].snapshot = last;
     on_send(node, to, AppendEntries{sent->term, 0, {}, {}});  // shows the node as the leader
   }
   on_send(node, to, message);
@@ -265,7 +288,7 @@ void Narrator::on_write(core::NodeId node, const std::vector<Record>& records) {
   for (const Record& record : records) {
     if (const auto* head = std::get_if<SnapshotHead>(&record)) {
       if (replaces_log(record)) {
-        replicas_[node].snapshot = head->last_included_index;
+        replicas_[node].snapshot = {head->last_included_term, head->last_included_index};
         log.resize(std::min<Index>(log.size(), head->last_included_index));
         has_disks_ = true;
       }
@@ -439,13 +462,41 @@ sim::Report Narrator::report_of(const std::vector<Event>& events, sim::OutputId 
   return report;
 }
 
-/// Up to twelve indexes, around that index, or the last twelve for index 0.
+/// A badly installed snapshot does its damage much later, when only the last events fit on the
+/// screen. So earlier events give way to the latest snapshots that the blamed node has received, or
+/// that any node has received if none is blamed.
+void Narrator::keep_received_snapshots(const sim::Evidence& evidence, sim::Report& report) const {
+  constexpr std::size_t max_snapshots = 3;
+  constexpr std::size_t max_other_events = 13;
+  const auto rejected = std::ranges::find_if(last_turn_, [&](const sim::Moment& one) {
+    return sim::shows(one.arrows, evidence.rejected);
+  });
+  std::vector<sim::Moment> kept;
+  for (const sim::Moment& received : received_snapshots_ | std::views::reverse) {
+    if (rejected != last_turn_.end() && rejected->arrows[0].from != received.node) continue;
+    if (received.at <= evidence.until && kept.size() < max_snapshots) kept.push_back(received);
+  }
+  if (kept.empty()) return;
+  const std::size_t excess = std::max(report.events.size(), max_other_events) - max_other_events;
+  std::ranges::copy(report.events | std::views::drop(excess), std::back_inserter(kept));
+  std::ranges::stable_sort(kept, {}, &sim::Moment::at);
+  report.events = std::move(kept);
+  report.omitted += excess;
+}
+
+/// The indexes around that index, or the last indexes for index 0.
 void Narrator::add_logs(Index around, sim::Report& report) const {
-  constexpr Index width = 12;
+  Index width = 12;
   Index last = 0;
-  for (const auto& [node, self] : replicas_) last = std::max<Index>(last, self.log.size());
+  Index oldest_snapshot = max_simulated_index;
+  for (const auto& [node, self] : replicas_) {
+    last = std::max(last, self.last_index());
+    oldest_snapshot = std::min(oldest_snapshot, self.snapshot.index);
+    if (self.snapshot.index > 0) width = 8;  // a snapshot's cell is wide
+  }
   if (around > 0 && around < last) last = std::min(last, std::max(width, around + width / 3));
-  const Index first = last > width ? last - width + 1 : 1;
+  const Index first =
+      std::max(last > width ? last - width + 1 : 1, std::min(oldest_snapshot, last));
   report.subject = std::string("The logs, as ") +
                    (has_disks_ ? "written" : "sent or acknowledged") +
                    " (t1 is an entry of term 1)";
@@ -454,14 +505,11 @@ void Narrator::add_logs(Index around, sim::Report& report) const {
   report.state.clear();
   for (const auto& [node, self] : replicas_) {
     std::vector<std::string> cells{self.role + " in " + label(self.term)};
-    if (first > 1 && self.log.size() < first)
-      cells[0] += ", ends at " + index_label(self.log.size());
-    if (self.snapshot > 0) cells[0] += ", snapshot up to " + std::to_string(self.snapshot);
-    for (Index i = first; i <= last && i <= self.log.size(); ++i) {
-      const Term term = self.log[i - 1];
-      cells.push_back(term == Term{} ? "?" : 't' + std::to_string(term.value));
-    }
-    cells.resize(report.columns.size());
+    if (first > 1 && self.last_index() < first)
+      cells[0] += ", ends at " + index_label(self.last_index());
+    if (self.snapshot.index < first || self.snapshot.index > last)
+      cells[0] += snapshot_suffix(self.snapshot);
+    for (Index i = first; i <= last; ++i) cells.push_back(cell_of(self.log, self.snapshot, i));
     report.state.push_back({sim::id_of(node), std::move(cells)});
   }
 }
@@ -473,6 +521,7 @@ sim::Account Narrator::account(const sim::Finding& finding) const {
   sim::Report report =
       report_of(is_about_contents ? events_about_contents(finding) : events_with_receipts(),
                 finding.evidence.rejected);
+  keep_received_snapshots(finding.evidence, report);
   add_logs(finding.evidence.index, report);
   report.mark(finding.evidence, now_, last_turn_);
   sim::Account account = report.account(finding, now_);

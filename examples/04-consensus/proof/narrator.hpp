@@ -2,6 +2,7 @@
 // faults in sentences, without heartbeats, and then a table of the logs.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <map>
 #include <set>
@@ -67,12 +68,15 @@ class Narrator {
     Index acknowledged = 0;         // in this term
     std::set<core::NodeId> voters;  // in this term
     std::map<RequestKey, Command> requests;
-    Index snapshot = 0;  // known only for a node on raft_support
+    Position snapshot = {};  // its last entry; known only for a node on raft_support
+
+    Index last_index() const { return std::max<Index>(log.size(), snapshot.index); }
   };
 
   void add(core::NodeId node, const std::string& sentence, const std::string& topic = {});
   void on_restart(core::NodeId node, const core::Recovered<Protocol>& recovered);
   void on_receive(core::NodeId node, core::NodeId from, const Message& message);
+  void on_chunk(core::NodeId node, core::NodeId from, const InstallSnapshot& chunk);
   void on_send(core::NodeId node, core::NodeId to, const Message& message);
   void on_append(core::NodeId node, const AppendEntries& append);
   void on_ack(core::NodeId node, core::NodeId to, const Appended& ack);
@@ -83,6 +87,7 @@ class Narrator {
   std::vector<Event> events_with_receipts() const;
   std::vector<Event> events_about_contents(const sim::Finding& finding) const;
   static sim::Report report_of(const std::vector<Event>& events, sim::OutputId rejected);
+  void keep_received_snapshots(const sim::Evidence& evidence, sim::Report& report) const;
   bool has_disk(core::NodeId node) const { return has_disks_ && !played_.contains(node); }
 
   core::Instant now_;
@@ -90,7 +95,8 @@ class Narrator {
   sim::Outputs outputs_;
   std::vector<sim::Moment> last_turn_;  // an event for each of its outputs
   std::vector<Detail> details_;
-  std::uint64_t added_ = 0;  // events, including those that were replaced
+  std::vector<sim::Moment> received_snapshots_;  // by nodes on raft_support
+  std::uint64_t added_ = 0;                      // events, including those that were replaced
   std::map<core::SessionId, sim::ClientId> clients_;
   std::set<core::NodeId> played_;
   std::set<Position> entries_;

@@ -142,6 +142,9 @@ export async function explainSeed(task: Task, core: Core, seed: number, host: Ru
   const error = errorOf(output);
   if (error?.includes("is not deterministic")) return { title: `Seed ${seed} cannot be replayed`, details: error };
   if (!explanation) return undefined;
+  // A rule cites only the required steps, which this answer has usually passed already.
+  const { is_on_request, page } = task.step;
+  if (is_on_request) explanation.read = [`src/${page}`, explanation.read].filter(Boolean).join(" and ");
   const { promise, summary: what } = explanation;
   return { title: titleOf(seed, promise), what, details: "", seed, explanation, ...recorded(task, output) };
 }

@@ -15,6 +15,10 @@ export interface Step {
   /** 0 if the exercise has no steps. */
   step: number;
   title: string;
+  /** The page that has its task, relative to src/. */
+  page: string;
+  /** An optional step after the required steps. */
+  is_on_request: boolean;
   where: string;
   starter: Files;
   solution: Files;
@@ -22,6 +26,8 @@ export interface Step {
   done: string;
   /** Shown once the suite `CheckpointStepN` passes while other tests still fail; empty if the step has none. */
   checkpoint: string;
+  /** The path of its unit tests in the repository. A support file of the same name has their text. */
+  tests: string | null;
   test_filter: string;
   promises: string[];
   /** A promise that only warns; empty if there is none. */

@@ -53,6 +53,8 @@ export interface Backup {
   text: string;
 }
 
+const isTest = (name: string): boolean => name.includes("_test.");
+
 interface Listener {
   onCheck(): void;
   /** `isOwn` is false if the edit was made in another editor of the same file. */
@@ -115,7 +117,7 @@ export class Workspace {
       if (name === "queue.hpp") watch(this.#keyOf("queue.cpp"), () => replaceText(view, text()));
     }
     for (const [name, text] of Object.entries(project.support)) {
-      this.#add(name, name.includes("_test.") ? "tests (C++, run on any language)" : name, text, this.#readOnly);
+      this.#add(name, isTest(name) ? "tests (C++, run on any language)" : name, text, this.#readOnly);
     }
   }
 
@@ -168,6 +170,7 @@ export class Workspace {
 
   /** Opens the file and the line where the step's work begins. */
   showStartOf(step: Step): void {
+    this.#chooseTests(step.tests?.split("/").at(-1));
     this.show(...startOf(step, this.files));
   }
 
@@ -182,6 +185,7 @@ export class Workspace {
   }
 
   show(name: string, line?: number): EditorView | undefined {
+    if (isTest(name)) this.#chooseTests(name);
     for (const [other, { tab, pane }] of this.#files) {
       tab.ariaPressed = String(other === name);
       pane.hidden = other !== name;
@@ -207,6 +211,11 @@ export class Workspace {
       if (!scrolls || at === undefined) continue;
       this.show(name)?.dispatch({ effects: EditorView.scrollIntoView(at, { y: "center" }) });
     }
+  }
+
+  /** The test files of an exercise's steps have the same label, so only one of their tabs is visible. */
+  #chooseTests(chosen?: string): void {
+    for (const [name, { tab }] of this.#files) tab.hidden = isTest(name) && name !== chosen;
   }
 
   #keyOf(file: string): string {

@@ -11,7 +11,6 @@ import { BUILD, make } from "./modules.ts";
 import { publish, publishFrom, SITE } from "./publish.ts";
 
 type Exported = Omit<Exercise, "cpp"> & {
-  tests: string | null;
   binding: string;
   links: string[];
   /** Of a workload, with its sandbox. */
@@ -146,8 +145,8 @@ export function buildExercise(exercise: Exported): void {
     // The reader needs to see the system's own headers, such as its messages, but not those of lib/.
     for (const [name, text] of Object.entries(version.headers)) if (!name.includes("/")) version.support[name] = text;
   }
-  for (const { support } of Object.values(exercise.languages)) {
-    if (exercise.tests) support[basename(exercise.tests)] = readFileSync(exercise.tests, "utf8");
+  for (const { support, steps } of Object.values(exercise.languages)) {
+    for (const { tests } of steps) if (tests) support[basename(tests)] = readFileSync(tests, "utf8");
   }
   if (exercise.name.startsWith(SANDBOX)) publishWorkload(exercise);
   const described: Exercise = { ...exercise, cpp };

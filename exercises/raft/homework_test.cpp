@@ -1,7 +1,7 @@
 // The scripted tests of the optional steps 6 and 7. node_test.cpp explains the notation.
 //
-// They set snapshot_threshold() to 3, and accept a snapshot that is taken one entry late. A message
-// states only what its test has done or observed, so the helpers verify each step of a setup.
+// They set snapshot_threshold() to 3, and accept a snapshot that is taken one entry late.
+// A failure reports only what was observed, so the helpers verify each step of a setup.
 #include <functional>
 #include <map>
 #include <set>
@@ -133,7 +133,7 @@ class Step6 : public Positions {
                           "The leader's log ends at index " + text_of(last) +
                               ", but after five heartbeats, its requests to " + label(id) +
                               " reach only index " + text_of(reached[id]) +
-                              ".\nDoes batch get a position in the list, or an index?");
+                              ".\nCheck that batch gets a position in the list, not an index.");
         }
       }
     });
@@ -431,7 +431,7 @@ class Step7 : public Step6 {
     REQUIRE_OF_LAST(std::ranges::count(sent.parts, SnapshotPart(latest)) == 1,
                     "A snapshot must hold the sessions as they were at its last index: here, " +
                         text_of(Once{{7}, latest.sequence}) +
-                        ". Does the snapshot have its own copy of the table?");
+                        ". Check that the snapshot has its own copy of the table.");
   }
 
  private:

@@ -367,7 +367,7 @@ def explain_first(verdict: build.Verdict, answer: Answer, results: Results) -> N
         for line in crashes.last_prints(stack):
             print(line)
         results.tell_places(stack, answer)
-    elif "\nread: " not in explanation:
+    elif "\nread: " not in explanation or exercise.is_on_request:  # a rule cites only the required steps
         print(f'read: src/{exercise.page}, "{exercise.title_of_page}"')
     if not exercise.node:  # a core is checked for this
         tell_suspects(answer)

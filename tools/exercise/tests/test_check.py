@@ -146,6 +146,13 @@ class Check(TestCase):
         self.assertIn(f"explanation of seed 42\nread: src/{WORKER_DIES.page}", said)
         self.assertIn("./lab replay queue --mine worker-dies --seed 42 --explain", said)
 
+    def test_only_an_optional_step_adds_its_page_to_the_page_of_a_rule(self):
+        self.enterContext(mock.patch.object(build, "explain", return_value="Seed 42:\nread: a rule's page"))
+        for step, pages in [(5, 1), (6, 2)]:
+            answer = Answer(EXERCISES["raft"].at_step(step), self.mine / "raft")
+            _, said = words_of(partial(check.explain_first, verdict("one-leader"), answer, check.Results()))
+            self.assertEqual(said.count("\nread: "), pages)
+
     def test_after_an_early_failure_a_sample_is_counted_and_the_lowest_seed_explained(self):
         sample = verdict("one-holder", 50)
         sample.broke["no-task-lost"] = 1

@@ -133,6 +133,21 @@ test("a failure names the language's mistakes, and an enum passes with a warning
   assert.match(await page.locator('.ex-warning > div').innerText(), /will not run it\s+queue\.ts:\d+\s*: enum State/);
 });
 
+test('a class attribute that the clients of reconnect share is named after the failure', TIMEOUT, async (context) => {
+  const page = await inChromium(context);
+  const { check, solution } = await openEditor(site, tabOf(page), 'reconnect', 'python');
+  const shared = edited(solution, 'class Client:\n', '$&    pending = []\n');
+  const report = await check(edited(shared, 'self.pending: ', 'unused: '));
+  assert.match(report, /^Not passed yet.*static variables\s+client\.py:\d+: pending = \[\]\nIf your code[^\n]*$/s);
+});
+
+test("the tab of the tests shows those of Raft's current step", TIMEOUT, async (context) => {
+  const page = await inChromium(context);
+  const editor = page.locator((await openEditor(site, tabOf(page), 'raft', 'typescript', 5)).host);
+  await editor.getByRole('button', { name: /^tests/ }).click();
+  assert.match(await editor.locator('.cm-content:visible').innerText(), /optional steps 6 and 7/);
+});
+
 // One exercise for each way of linking an answer.
 for (const { name } of new Map(EXERCISES.map((one) => [one.binding + one.links, one]).reverse()).values()) {
   test(`the C++ starter of ${name} builds, and fails its tests`, TIMEOUT, async (context) => {

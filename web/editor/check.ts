@@ -221,7 +221,9 @@ export async function check(task: Task, core: Core, host: Host): Promise<boolean
 
   const runs = failures.length > 0 ? step.runs_after_failed_test : step.runs;
   const sweep = await sweepOf(runs, step, core, host);
-  const [known, seeds] = [seedsIn(runs, "known"), [...seedsIn(runs, "ordinary"), ...sweep.seeds]];
+  // The lowest known seed comes before the plans, because it is the run that an exercise's page describes.
+  const known = seedsIn(runs, "known").sort((first, second) => first - second);
+  const seeds = [...seedsIn(runs, "ordinary"), ...sweep.seeds];
   const output = await firstFailure(known, seeds, {
     ...host,
     progress: (status, fraction) => host.progress(passedTests + status, fraction),

@@ -36,8 +36,8 @@ test('every seed runs exactly once, on more than one Worker', async () => {
   assert.deepEqual([hasPassed, ran, workers.size], [true, [...Array(SEEDS).keys()], 2]);
 });
 
-test('known seeds run first and only once, and the status counts the runs', async () => {
-  const runs = [...TASK.step.runs, batch('known', 7), batch('known', 5000)];
+test('known seeds run first, in ascending order and only once, and the status counts the runs', async () => {
+  const runs = [...TASK.step.runs, batch('known', 5000), batch('known', 7)];
   const { ran, statuses } = await verdictWith([], { step: { runs, test_filter: '*' } });
   assert.deepEqual([ran.slice(0, 3), ran.length], [[7, 5000, 0], SEEDS + 1]);
   assert.match(statuses.at(-1), /^All tests passed\. Simulated 1,9\d\d of 2,001 runs/);

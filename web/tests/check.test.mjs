@@ -73,9 +73,9 @@ test('a command that stalls is run once more with a longer timeout, and then giv
   globalThis.Worker = class {
     async postMessage() {
       await setImmediate();
-      this.onmessage({ data: { alive: true } });
+      this.onmessage({ data: { alive: true, downloads: [] } });
       context.mock.timers.tick(1000 * silences.shift());
-      this.onmessage({ data: { result: 'done' } });
+      this.onmessage({ data: { result: 'done', downloads: [] } });
     }
     terminate() {}
   };

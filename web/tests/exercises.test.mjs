@@ -44,8 +44,8 @@ for (const exercise of exercises) {
       for (const step of version.steps) {
         const runs = step.runs.map((batch) => (batch.kind === 'ordinary' ? { ...batch, first: 0, count: 1 } : batch));
         const task = { exercise, language, version, step: { ...step, runs, runs_after_failed_test: runs.slice(0, 1) } };
-        const starting = exercise.tests ? task : { ...task, step };
-        const failure = exercise.tests ? /^\d+ of \d+ tests failed/ : /^Seed \d+ breaks (?!.*“error”)/;
+        const starting = step.tests ? task : { ...task, step };
+        const failure = step.tests ? /^\d+ of \d+ tests failed/ : /^Seed \d+ breaks (?!.*“error”)/;
         assert.match((await failuresOf(starting, step.starter))[0] ?? 'passed', failure);
         if (step.hints.length > 0) assert.deepEqual(await failuresOf(task, step.solution), []);
       }

@@ -32,6 +32,7 @@ void Sessions::on_news(const News& news, Ready& ready) {
     copy.log = news.log;
     copy.history = {};
     copy.whole_at = news.last;
+    copy.fetch_started_at = copy.fetched_at = now_;
     for (auto& [session, reader] : copy.readers) reader.next = 0;  // what it has, counts no more
   }
   copy.history.drop_before(news.first);
@@ -39,7 +40,10 @@ void Sessions::on_news(const News& news, Ready& ready) {
   for (const Message& message : news.messages) {
     if (message.number == copy.history.last() + 1) copy.history.add(message);
   }
-  if (before < copy.history.last() && before < copy.whole_at) joins_wait_until_ = new_deadline();
+  if (before < copy.history.last() && before < copy.whole_at) {
+    copy.fetched_at = now_;
+    joins_wait_until_ = new_deadline();
+  }
   close_those_left_behind(copy, ready);
   serve(copy, ready);
   if (copy.history.last() < news.last) report_soon();
@@ -156,13 +160,18 @@ void Sessions::report(Ready& ready) {
   tell_broker(std::move(report), ready);
 }
 
-/// Not at once: whoever lost a connection comes back, and a copy takes a while to make.
+/// Not at once, because a client that lost its connection comes back. If the history arrives so
+/// slowly that a join times out, the client first waits that long at each other server. The copy
+/// must outlast those attempts, or every attempt would fetch the history from the start.
 void Sessions::forget_empty_rooms() {
   for (auto& [room, copy] : copies_) {
     if (!copy.readers.empty()) copy.used_at = now_;
   }
-  const auto patience = std::chrono::milliseconds(config_.silence_ms);
-  std::erase_if(copies_, [&](const auto& one) { return now_ >= one.second.used_at + patience; });
+  std::erase_if(copies_, [&](const auto& entry) {
+    const Copy& copy = entry.second;
+    const auto attempts = (copy.fetched_at - copy.fetch_started_at) * std::ssize(config_.members);
+    return now_ >= copy.used_at + std::chrono::milliseconds(config_.silence_ms) + attempts;
+  });
 }
 
 /// Not at once, so that a hundred reasons make one report.

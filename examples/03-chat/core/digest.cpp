@@ -59,6 +59,7 @@ void Sessions::add_to(core::Digest& digest) const {
   for (const auto& [name, copy] : copies_) {
     add(digest.add(name).add(std::uint64_t{copy.log}).add(copy.whole_at), copy.history);
     digest.add(copy.used_at).add(copy.next_presence_at);
+    digest.add(copy.fetch_started_at).add(copy.fetched_at);
     digest.add(fingerprint_of(copy.presence));
     for (const auto& [session, reader] : copy.readers) {
       digest.add(session).add(reader.name).add(reader.next).add(std::uint64_t{reader.is_slow});

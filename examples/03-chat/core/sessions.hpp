@@ -49,7 +49,9 @@ class Sessions {
     Presence presence;
     core::Instant next_presence_at;  // a newer list is taken from then on
     std::map<core::SessionId, Reader> readers;
-    core::Instant used_at;  // somebody was in the room
+    core::Instant used_at;           // somebody was in the room
+    core::Instant fetch_started_at;  // when the broker first told of this log
+    core::Instant fetched_at;        // when the latest message up to `whole_at` arrived
 
     bool is_whole() const { return log != 0 && history.last() >= whole_at; }
   };

@@ -12,6 +12,7 @@ class ChatServer : public testing::Test {
  protected:
   static constexpr Log log = 7;
   static constexpr core::NodeId broker{1};
+  static constexpr core::NodeId self{2};
 
   /// Member 1 is in an empty room.
   ChatServer() {
@@ -41,6 +42,12 @@ class ChatServer : public testing::Test {
     return step(core::Timeout{});
   }
 
+  /// Whether the server still asks the broker for the room after so many more reports.
+  bool follows_room_after(int reports) {
+    for (int i = 1; i < reports; ++i) next_report();
+    return !std::get<Report>(next_report().messages.front().message).rooms.empty();
+  }
+
   Ready broker_has(Number last) {
     const Forward asked = std::get<Forward>(next_report().messages.back().message);
     return hear(Answer{asked.question, Joined{"alps", log, 1, last}});
@@ -48,7 +55,7 @@ class ChatServer : public testing::Test {
 
  private:
   core::Now now_;
-  Sessions server_{{.self = core::NodeId{2}, .members = {{broker, "broker"}}}, 0};
+  Sessions server_{{.self = self, .members = {{broker, "broker"}, {self, "server"}}}, 0};
 };
 
 TEST_F(ChatServer, TellsACrowdLessOftenWhoIsThere) {
@@ -84,6 +91,27 @@ TEST_F(ChatServer, TellsTheBrokerWhichLogSeenRefersTo) {
   hear(News{"alps", log + 1, 1, 5, {}});  // a new log, whose messages are still to come
   EXPECT_TRUE(join(2, 40).replies.empty());
   EXPECT_EQ(log_forwarded_for(2), log);
+}
+
+TEST_F(ChatServer, ForgetsAnUnusedRoomAfterFiveSeconds) {
+  next_report();
+  step(core::Closed{core::SessionId{1}});
+  EXPECT_TRUE(follows_room_after(24));
+  EXPECT_FALSE(follows_room_after(1));
+}
+
+// A client that times out tries the other servers first. If each server forgot the history before
+// the client came back, the client could never join.
+TEST_F(ChatServer, KeepsAnUnusedRoomLongerIfItsHistoryArrivedSlowly) {
+  next_report();
+  step(core::Closed{core::SessionId{1}});
+  constexpr Number last = 20;  // one message a second
+  for (Number number = 1; number <= last; ++number) {
+    hear(News{"alps", log + 1, 1, last, {{"alps", number, "id", "Bob", "Hi", 0}}});
+    ASSERT_TRUE(follows_room_after(5)) << number;
+  }
+  EXPECT_TRUE(follows_room_after(100));
+  EXPECT_FALSE(follows_room_after(100));
 }
 
 TEST(RestoredChatServer, IgnoresAnAnswerToARequestFromBeforeTheRestore) {

@@ -85,7 +85,7 @@ def check_headers(request: web.Request) -> None:
 
 def check_origin(request: web.Request) -> None:
     """Keeps other websites from using the gateway through the reader's browser."""
-    host = request.headers.get("Host", "")
+    host = request.headers.get("Host", "localhost" if request.version == (1, 0) else "")
     if re.sub(r":\d+$", "", host).lower() not in HOSTS:
         advice = "To allow it, run ./lab down, then repeat ./lab up with its name in LAB_ALLOW_HOSTS."
         raise Problem(421, "bad_request", f"This gateway does not accept that Host header. {advice}")

@@ -257,7 +257,10 @@ class WebSocket {
     if (request.headers["sec-websocket-protocol"]) lines.push("Sec-WebSocket-Protocol: chat.1");
     stream.write(`${lines.join("\r\n")}\r\n\r\n`);
     stream.on("data", (data: Buffer) => this.onData(data));
-    stream.on("drain", () => stream.resume());
+    stream.on("drain", () => {
+      stream.resume();
+      this.onData(Buffer.alloc(0)); // the frames that arrived before the pause
+    });
   }
 
   send(payload: Buffer | string, kind = TEXT): void {
@@ -280,7 +283,7 @@ class WebSocket {
     this.unread = Buffer.concat([this.unread, data]);
     this.heardAt = Date.now();
     this.isAsked = false;
-    while (this.stream.writable && this.unread.length >= 2) {
+    while (this.stream.writable && !this.stream.isPaused() && this.unread.length >= 2) {
       const [first, second] = this.unread;
       const [kind, isLast, short] = [first & 0xf, first >= 0x80, second & 0x7f];
       const start = 6 + (short === 127 ? 8 : short === 126 ? 2 : 0); // of what is said

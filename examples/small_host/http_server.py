@@ -88,6 +88,8 @@ async def read_head(reader: asyncio.StreamReader) -> Request:
         name, _, value = line.partition(":")
         name, value = name.lower(), value.strip()
         headers[name] = f"{headers[name]}, {value}" if name in headers else value
+    if first.endswith("HTTP/1.0"):
+        headers.setdefault("host", "localhost")  # only HTTP/1.1 requires the header
     path, _, query = match[2].partition("?")
     return Request(match[1], path, query, headers)
 

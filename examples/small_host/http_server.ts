@@ -38,7 +38,8 @@ export async function startHttpServer(options: Options, routes: Route[]): Promis
 /** Any page that is open in your browser can send requests to 127.0.0.1. These headers reveal such a page. */
 function rejectWebPages(options: Options, { headers }: IncomingMessage): void {
   if ("origin" in headers) throw new BadRequest("Requests from web pages are not allowed.", 403);
-  if (LOCAL_HOST.test(options.listen) && !LOCAL_HOST.test(headers.host ?? "")) {
+  const { host = "localhost" } = headers; // Node accepts only HTTP/1.0 without the header
+  if (LOCAL_HOST.test(options.listen) && !LOCAL_HOST.test(host)) {
     throw new BadRequest("The Host header must be 127.0.0.1 or localhost.", 421);
   }
 }

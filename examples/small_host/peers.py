@@ -103,7 +103,8 @@ class Peers:
                 close_when_silent(writer)
                 await self.receive(reader)
         except (ValueError, RecursionError, asyncio.LimitOverrunError):
-            print("Closed a connection that sent no valid message. Do all nodes have the same --peers?")
+            sender = writer.get_extra_info("peername")[0]
+            print(f"Closed a connection from {sender} that sent no valid message. Do all nodes have the same --peers?")
         except (OSError, asyncio.IncompleteReadError):
             pass  # the peer has stopped, perhaps in the middle of a message
         finally:

@@ -98,12 +98,13 @@ export class Peers {
   // ANCHOR_END: send
 
   async accept(socket: Socket): Promise<void> {
+    const sender = socket.remoteAddress;
     const keepalive = setInterval(() => socket.write("\n"), KEEPALIVE_MS);
     try {
       await this.receive(socket);
     } catch (error) {
       if (error === socket.errored) return; // the peer has stopped, perhaps in the middle of a message
-      console.log("Closed a connection that sent no valid message. Do all nodes have the same --peers?");
+      console.log(`Closed a connection from ${sender} that sent no valid message. Do all nodes have the same --peers?`);
     } finally {
       clearInterval(keepalive);
       socket.destroy();

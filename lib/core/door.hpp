@@ -24,7 +24,7 @@ enum class Objection : std::uint8_t {
   no_member = 3,      // it belongs to no cluster, and nobody has named it
   other_name = 4,     // its cluster has another name
   other_node = 5,     // it looks for another node at this address
-  same_number = 6,    // it has this node's own number
+  same_number = 6,    // it has the ID of this node, or of a connected peer
 };
 
 /// Of whoever is refused: "it " + this.
@@ -41,7 +41,7 @@ constexpr std::string_view reason(Objection objection) {
     case Objection::other_node:
       return "looks for another node at this address";
     case Objection::same_number:
-      return "has the same number";
+      return "has the same ID as another running process";
   }
   return "is not welcome";
 }

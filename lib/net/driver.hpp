@@ -50,6 +50,7 @@ struct Outbox {
   struct Text {
     std::vector<core::SessionId> sessions;
     std::string text;
+    bool is_reply = false;  // to a request; false for a push
   };
   struct PeerMessage {
     core::NodeId to;

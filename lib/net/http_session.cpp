@@ -121,6 +121,10 @@ void HttpSession::accept_request() {
   request_since_ = sink_.now();
   if (const auto refusal = encoding_refused(message))
     return refuse(refusal->first, refusal->second);
+  // HTTP/1.0 needs no Host. A browser always sends the header, so its absence is no risk.
+  const auto is_host = [](const HttpHeader& header) { return same_name(header.name, "host"); };
+  if (is_old && std::ranges::none_of(message.headers, is_host))
+    message.headers.push_back({"Host", "localhost"});
   const core::RequestId request{++last_request_};
   const bool is_head = message.method == "HEAD";
   if (is_head) message.method = "GET";

@@ -55,7 +55,7 @@ TEST(HttpSession, AnswersWhatCameTogetherInOneTurnWithOneWrite) {
 TEST(HttpSession, ClosesOrKeepsTheConnectionAsTheClientSays) {
   TestNode node({});
   RawSocket old(node.port());
-  old.send("GET /echo/old HTTP/1.0\r\nHost: localhost\r\n\r\n");
+  old.send("GET /echo/old HTTP/1.0\r\n\r\n");
   EXPECT_TRUE(old.read_to_end().ends_with("\r\n\r\nold"));
   RawSocket kept(node.port());
   for (int i = 0; i < 2; ++i) {
@@ -492,6 +492,12 @@ TEST(RequestGuard, KeepsPagesOfOtherSitesOut) {
   EXPECT_EQ(status("Host: localhost:4100\r\nOrigin: http://localhost\r\n"), "403");
   EXPECT_EQ(status(""), "400");
   EXPECT_EQ(status("Host: localhost\r\nHost: localhost\r\n"), "400");
+  for (const auto& [header, expected] :
+       {std::pair("Host: evil.example", "421"), std::pair("Origin: http://evil.example", "403")}) {
+    RawSocket old(node.port());
+    old.send("GET /health HTTP/1.0\r\n" + std::string(header) + "\r\n\r\n");
+    EXPECT_EQ(status_of(old.read_response()), expected);
+  }
 }
 
 TEST(RequestGuard, LetsInWhoWasNamed) {

@@ -463,7 +463,7 @@ std::optional<NotReady> Loop::Impl::not_ready() const {
   if (peers_.lacks_compatible_majority(std::chrono::steady_clock::now())) {
     return NotReady{"incompatible_peers",
                     "This node and its peers cannot decode each other's messages. Run the same "
-                    "version on all nodes."};
+                    "system and version on all nodes."};
   }
   return driver_.not_ready();
 }
@@ -495,7 +495,7 @@ void Loop::Impl::sweep() {
   expire_requests();
   readiness_log_.observe(not_ready(), at);
   for_each_session([at](HttpSession& session) { session.check_deadline(at); });
-  web_sockets_.check_deadlines(at);
+  web_sockets_.check_deadlines(at, options_.http_limits.response_timeout_ms);
   peers_.check_deadlines(at);
   lab_.check_deadlines(at);
   port_.accept();

@@ -180,7 +180,7 @@ class CoreDriver final : public Driver {
     if constexpr (talks) {
       auto command = api_.command(text);
       if (!command) {
-        refused_texts_.push_back({{session}, std::move(command).error()});
+        refused_texts_.push_back({{session}, std::move(command).error(), true});
         return;
       }
       const core::RequestId request{++texts_[session]};
@@ -333,7 +333,7 @@ class CoreDriver final : public Driver {
   bool talk(const core::Reply<P>& reply, Outbox& outbox) const {
     if constexpr (talks) {
       if (!texts_.contains(reply.session)) return false;
-      outbox.texts.push_back({{reply.session}, api_.text(reply.result)});
+      outbox.texts.push_back({{reply.session}, api_.text(reply.result), true});
       return true;
     }
     return false;

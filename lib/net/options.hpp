@@ -41,8 +41,12 @@ struct HttpLimits {
 /// Of a WebSocket.
 struct SocketLimits {
   std::uint32_t max_text_bytes = 64 << 10;  // beyond: closed
+  /// Requests of one connection without a reply. At the limit nothing more is read from it, and it
+  /// is closed if no reply comes within HttpLimits::response_timeout_ms.
+  std::uint32_t max_outstanding = 64;
   /// Bytes that a client has not taken. Above the high mark the core is told, and nothing more is
-  /// read from it, until they are below the low mark; beyond the cap it is closed.
+  /// read from it, until they are below the low mark; beyond the cap it is closed. Replies, and pushes
+  /// in the same turn, do not count toward the cap, because max_outstanding bounds them.
   std::uint32_t send_high_bytes = 256 << 10;
   std::uint32_t send_low_bytes = 64 << 10;
   std::uint32_t send_cap_bytes = 4 << 20;
@@ -61,6 +65,7 @@ struct PeerLimits {
   std::uint32_t answer_timeout_ms = 1'500;     // for bytes to be confirmed; then connected again
   std::uint32_t first_retry_ms = 50;           // doubles with each failure, with jitter,
   std::uint32_t last_retry_ms = 500;           // up to this
+  std::uint32_t heartbeat_ms = 500;            // between repeated hellos: see peer_hello.hpp
 };
 
 /// Of the socket for --lab.

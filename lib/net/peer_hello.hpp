@@ -5,6 +5,9 @@
 // A node that stops repeats its hello with port 0. Each peer confirms that by repeating its own
 // hello, once it has answered the requests that it had accepted. Older versions ignore both.
 //
+// The bulk lane also repeats the hello as a heartbeat. So a receiver can tell a peer that has
+// reconnected from two processes with one ID, even if their cores have nothing to send.
+//
 // The other way there is at most one byte: a core::Objection, from whoever lets its peer not in.
 #pragma once
 

@@ -12,6 +12,8 @@ namespace {
 constexpr std::size_t peer_bytes_at_once = 64 << 10;
 /// Whoever has not said hello yet is a stranger: nobody keeps more than this for it.
 constexpr std::size_t max_hello_bytes = 4 << 10;
+/// Of a connection that waits for decide(). Beyond it, the connection is closed.
+constexpr std::size_t max_undecided_bytes = 1 << 20;
 
 constexpr std::chrono::minutes before_it_is_told_again(1);
 
@@ -24,12 +26,16 @@ class PeerReceiver : public std::enable_shared_from_this<PeerReceiver> {
       : links_(&links),
         socket_(std::move(socket)),
         frames_(links.options_.peer_limits.max_message_bytes),
-        buffer_(peer_bytes_at_once, '\0') {}
+        buffer_(peer_bytes_at_once, '\0') {
+    Error ignored;
+    ip_ = socket_.remote_endpoint(ignored).address().to_string();
+  }
 
   void read() {
     socket_.async_read_some(boost::asio::buffer(buffer_),
                             [self = shared_from_this()](Error error, std::size_t bytes) {
                               if (!self->links_) return;
+                              self->received_at_ = std::chrono::steady_clock::now();
                               if (error || !self->take(bytes)) return self->leave();
                               self->read();
                             });
@@ -37,6 +43,12 @@ class PeerReceiver : public std::enable_shared_from_this<PeerReceiver> {
 
   /// For its hello, or to read why it is refused.
   void check_deadline(SteadyTime now) {
+    if (!links_) return;
+    if (is_undecided()) {
+      decide(now);
+      if (!take(0)) leave();
+      return;
+    }
     const std::chrono::milliseconds limit(links_->options_.peer_limits.hello_timeout_ms);
     if (!link_ && now - since_ > limit) leave();
   }
@@ -59,18 +71,25 @@ class PeerReceiver : public std::enable_shared_from_this<PeerReceiver> {
 
  private:
   bool is_control() const { return link_ && link_->second == core::Lane::control; }
+  bool is_undecided() const { return first_ && !link_ && !refused_; }
+
+  /// The sender's peer port, or only its IP address if it has announced no port.
+  std::string address() const {
+    return first_ && first_->port != 0 ? to_text(HostPort{ip_, first_->port}) : ip_;
+  }
 
   /// False when the connection is to end.
   bool take(std::size_t bytes) {
     if (refused_) return true;
     frames_.feed(std::string_view(buffer_).substr(0, bytes));
-    while (!refused_) {
+    while (!refused_ && !is_undecided()) {
       auto frame = frames_.next();
       if (!frame && frame.error() == wire::FrameError::other_version) return cannot_decode("frame");
       if (!frame) return refuse(wire::describe_error(frame.error()));
       if (!*frame) break;
       if (!take(**frame)) return false;
     }
+    if (is_undecided()) return frames_.waiting() <= max_undecided_bytes;
     return link_ || refused_ || frames_.waiting() <= max_hello_bytes ||
            refuse("its hello is too long");
   }
@@ -94,23 +113,79 @@ class PeerReceiver : public std::enable_shared_from_this<PeerReceiver> {
   bool greet(const wire::Frame& frame) {
     const auto hello = wire::decode<Hello>(frame.payload);
     if (!hello) return cannot_decode("hello");
-    const PeerLinks::LinkId link(hello->from, hello->lane);
-    if (link_ && link_ != link) return refuse("it changed its node ID or lane");
-    const bool is_first = !link_;
-    link_ = link;
     badge_ = hello->badge;
-    if (const auto why = objection_to(*hello)) return turn_away(*why);
     const bool withdraws_port = std::exchange(port_, hello->port) != 0 && hello->port == 0;
-    if (withdraws_port) is_stopping_ = true;
-    if (is_control()) links_->on_hello(hello->from, is_first, withdraws_port);
-    if (!is_first) return true;
-    links_->end_others(*this);
-    Error error;
-    const std::string machine = socket_.remote_endpoint(error).address().to_string();
-    if (hello->port != 0 && !error) {
-      links_->on_caller(hello->from, to_text(HostPort{machine, hello->port}));
+    if (!first_) {
+      first_ = *hello;
+      since_ = received_at_;
+      decide(since_);
+      return true;
     }
+    if (link_ != PeerLinks::LinkId(hello->from, hello->lane)) {
+      return refuse("it changed its node ID or lane");
+    }
+    if (const auto why = objection_to(*hello)) return turn_away(*why);
+    if (withdraws_port) is_stopping_ = true;
+    if (is_control()) links_->on_hello(hello->from, false, withdraws_port);
+    // A caller that was beyond max_callers gets a place as soon as there is one.
+    if (port_ != 0 && !links_->callers_.contains(hello->from))
+      links_->on_caller(hello->from, address());
     return true;
+  }
+
+  /// Admits or rejects a new connection, or leaves it undecided until the next call. If another
+  /// process holds the link, either that process has died without closing its connection, or two
+  /// processes use one ID. The heartbeats show which.
+  void decide(SteadyTime now) {
+    const auto why = objection_to(*first_);
+    if (why && why != core::Objection::other_disk) return void(turn_away(*why));
+    const std::chrono::milliseconds heartbeat(links_->options_.peer_limits.heartbeat_ms);
+    const auto timeout = 3 * heartbeat;
+    if (const PeerReceiver* holder = other_holder()) {
+      if (std::min(last_sent(), holder->last_sent()) > since_ + heartbeat) {
+        links_->tell("two processes use node ID " + std::to_string(first_->from.value) + ", at " +
+                     holder->address() + " and at " + address() +
+                     ". This node keeps the first. Stop the wrong process, or correct its --id "
+                     "or --peers");
+        return void(turn_away(core::Objection::same_number));
+      }
+      if (now - holder->last_sent() < timeout) return;
+    }
+    if (!why) return admit();
+    // This refusal advises replacing the member, so a healthy member first gets time to connect.
+    if (now - since_ > timeout) turn_away(*why);
+  }
+
+  void admit() {
+    link_.emplace(first_->from, first_->lane);
+    if (is_control()) links_->on_hello(first_->from, true, false);
+    links_->end_others(*this);
+    if (port_ != 0) links_->on_caller(first_->from, address());
+  }
+
+  /// A process announces no port on the connections on which it only answers.
+  bool is_same_process(const PeerReceiver& other) const {
+    if (!other.first_ || other.first_->from != first_->from) return false;
+    const std::uint16_t port = other.first_->port;
+    return other.ip_ == ip_ && other.badge_.disk == badge_.disk &&
+           (port == first_->port || port == 0 || first_->port == 0);
+  }
+
+  const PeerReceiver* other_holder() const {
+    for (const auto& other : links_->receivers_) {
+      const bool holds = other->link_ == PeerLinks::LinkId(first_->from, first_->lane);
+      if (holds && !other->is_stopping_ && !is_same_process(*other)) return other.get();
+    }
+    return nullptr;
+  }
+
+  /// When bytes last arrived from this connection's process, on any lane.
+  SteadyTime last_sent() const {
+    SteadyTime last;
+    for (const auto& other : links_->receivers_) {
+      if (is_same_process(*other)) last = std::max(last, other->received_at_);
+    }
+    return last;
   }
 
   std::optional<core::Objection> objection_to(const Hello& hello) const {
@@ -124,7 +199,7 @@ class PeerReceiver : public std::enable_shared_from_this<PeerReceiver> {
   /// Says why, and waits for the other to end the connection: ended here, it might take the word
   /// away.
   bool turn_away(core::Objection why) {
-    const core::NodeId from = link_->first;
+    const core::NodeId from = first_->from;
     const char word = static_cast<char>(why);
     Error ignored;
     socket_.write_some(boost::asio::buffer(&word, 1), ignored);
@@ -133,7 +208,7 @@ class PeerReceiver : public std::enable_shared_from_this<PeerReceiver> {
     since_ = std::chrono::steady_clock::now();
     link_.reset();
     ++links_->counts_.refused;
-    links_->tell("refused " + name_of(from) + ": it " + std::string(core::reason(why)), why);
+    links_->tell("refused " + sender() + ": it " + std::string(core::reason(why)), why);
     links_->on_left(from);
     return true;
   }
@@ -141,8 +216,13 @@ class PeerReceiver : public std::enable_shared_from_this<PeerReceiver> {
   /// Of whoever does not speak as a node does.
   bool refuse(std::string_view why) {
     ++links_->counts_.refused;
-    links_->tell("refused a peer's connection: " + std::string(why));
+    links_->tell("refused " + sender() + ": " + std::string(why));
     return false;
+  }
+
+  std::string sender() const {
+    if (first_) return name_of(first_->from, address());
+    return "a connection from " + ip_ + " to the peer port " + std::to_string(links_->port());
   }
 
   /// Its checksums are right, so it was written like this.
@@ -150,20 +230,23 @@ class PeerReceiver : public std::enable_shared_from_this<PeerReceiver> {
     const bool is_peer = link_ && links_->peers_.contains(link_->first);
     links_->versions_.on_undecodable(is_peer ? std::optional(link_->first) : std::nullopt,
                                      std::chrono::steady_clock::now());
-    return refuse((link_ ? name_of(link_->first) : "it") + " sent a " + what +
-                  " that this version cannot decode; run the same version on all nodes");
+    return refuse("it sent a " + what + " that this node cannot decode. Check that it is a " +
+                  links_->options_.system + " node, and runs the same version");
   }
 
   PeerLinks* links_;  // null once closed
   tcp::socket socket_;
   wire::FrameReader frames_;
   std::string buffer_;
+  std::string ip_;
+  std::optional<Hello> first_;
   std::optional<PeerLinks::LinkId> link_;  // once it has said hello, and while it is let in
   core::Badge badge_;
   std::uint16_t port_ = 0;  // in the last hello
   bool is_stopping_ = false;
   bool refused_ = false;
   SteadyTime since_ = std::chrono::steady_clock::now();
+  SteadyTime received_at_;
 };
 
 std::string PeerLinks::metrics() const {
@@ -173,6 +256,10 @@ std::string PeerLinks::metrics() const {
   append_metric_head(out, "lab_peer_up", "gauge", "1 if the connection to this peer is open.");
   for (const auto& [id, addresses] : peers_) {
     append_sample(out, "lab_peer_up", "peer", std::to_string(id.value), reaches(id) ? 1 : 0);
+  }
+  append_metric_head(out, "lab_peer_blocked", "gauge", "1 while ./lab blocks this peer's link.");
+  for (const core::NodeId id : faults_.blocked) {
+    append_sample(out, "lab_peer_blocked", "peer", std::to_string(id.value), 1);
   }
   append_metric(out, "lab_peer_messages_sent_total", "counter", "Messages queued for a peer.",
                 counts_.sent);
@@ -207,7 +294,14 @@ std::expected<void, std::string> PeerLinks::listen() {
 }
 
 void PeerLinks::on_accepted(tcp::socket socket) {
-  if (receivers_.size() >= options_.peer_limits.max_incoming) return;
+  if (receivers_.size() >= options_.peer_limits.max_incoming) {
+    Error ignored;
+    return log_limit(
+        "incoming_peers",
+        fmt::format("A connection from {} was closed, because the peer port already "
+                    "has {} connections.",
+                    socket.remote_endpoint(ignored).address().to_string(), receivers_.size()));
+  }
   const auto receiver = std::make_shared<PeerReceiver>(*this, std::move(socket));
   receivers_.insert(receiver);
   receiver->read();
@@ -217,11 +311,9 @@ void PeerLinks::on_accepted(tcp::socket socket) {
 void PeerLinks::tell(const std::string& line) {
   constexpr std::size_t most_lines = 64;  // what they say of themselves may differ each time
   const SteadyTime now = std::chrono::steady_clock::now();
-  const auto told = told_.find(line);
-  if (told != told_.end() && now - told->second < before_it_is_told_again) return;
-  if (told_.size() >= most_lines) told_.clear();
-  told_[line] = now;
-  spdlog::warn("{}", line);
+  std::erase_if(told_,
+                [&](const auto& one) { return now - one.second >= before_it_is_told_again; });
+  if (told_.size() < most_lines && told_.emplace(line, now).second) spdlog::warn("{}", line);
 }
 
 /// Together with what mends it.
@@ -252,7 +344,12 @@ void PeerLinks::greet_again() {
 
 void PeerLinks::on_caller(core::NodeId caller, const std::string& address) {
   const bool is_new = !callers_.contains(caller);
-  if (is_new && callers_.size() >= options_.peer_limits.max_callers) return;
+  if (is_new && callers_.size() >= options_.peer_limits.max_callers) {
+    if (peers_.contains(caller)) return;  // it is answered at its configured address
+    return log_limit("callers", fmt::format("This node already serves {} nodes, so {} gets no "
+                                            "responses until one of those stops.",
+                                            callers_.size(), name_of(caller, address)));
+  }
   callers_[caller] = address;
   connect_to_all();
   // The caller is running again. Messages to it would be dropped for the rest of the backoff.
@@ -306,10 +403,12 @@ void PeerLinks::on_left(core::NodeId from) {
   if (!is_connected(from) && callers_.erase(from) > 0) connect_to_all();
 }
 
-void PeerLinks::on_hang_up(core::NodeId peer) {
+void PeerLinks::on_hang_up(core::NodeId peer, const std::string& address) {
   if (!peers_.contains(peer) || !is_connected(peer)) return;
   if (!versions_.on_hang_up(peer, std::chrono::steady_clock::now())) return;
-  tell(name_of(peer) + " keeps closing our connections: its version may not decode our messages");
+  tell(name_of(peer, address) +
+       " keeps closing our connections. Check its log, and that it "
+       "runs the same system and version");
 }
 
 bool PeerLinks::lacks_compatible_majority(SteadyTime now) const {
@@ -368,8 +467,8 @@ void PeerLinks::flush() {
 
 void PeerLinks::check_deadlines(SteadyTime now) {
   for (const auto& [id, sender] : senders_) sender->check_deadline(now);
-  for (auto next = receivers_.begin(); next != receivers_.end();) {
-    const auto receiver = *next++;  // it may leave
+  // A copy, because a receiver may leave, or replace another.
+  for (const auto& receiver : std::vector(receivers_.begin(), receivers_.end())) {
     receiver->check_deadline(now);
   }
   port_.accept();

@@ -97,7 +97,7 @@ class PeerLinks {
   void end_others(const PeerReceiver& newest);
   void on_caller(core::NodeId caller, const std::string& address);
   void on_left(core::NodeId from);
-  void on_hang_up(core::NodeId peer);
+  void on_hang_up(core::NodeId peer, const std::string& address);
   void on_hello(core::NodeId from, bool is_first, bool is_stopping);
   bool is_connected(core::NodeId from) const;
   bool reaches(core::NodeId peer) const;

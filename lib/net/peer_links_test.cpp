@@ -227,6 +227,30 @@ TEST(PeerLinks, BelieveTheNewestConnectionOfAPeer) {
   EXPECT_FALSE(newer.has_news(0));
 }
 
+TEST(PeerLinks, ReplaceASilentProcessByAnotherWithItsId) {
+  TestNode listener(options_of(2));
+  RawSocket older(listener.peer_port());
+  older.send(hello(1, 2, core::Lane::control, {{11}, {}}) + message("older "));
+  wait_until([&] { return heard(listener) == "older "; });
+  RawSocket newer(listener.peer_port());
+  newer.send(hello(1, 2, core::Lane::control, {{12}, {}}) + message("newer"));
+  wait_until([&] { return heard(listener) == "older newer"; });
+  EXPECT_EQ(older.read_to_end(), "");
+  EXPECT_EQ(metric(listener.port(), "lab_peer_refused_total"), 0u);
+}
+
+TEST(PeerLinks, KeepTheFirstOfTwoProcessesWithOneIdEvenIfBothAreIdle) {
+  TestNode listener(options_of(2));
+  TestNode first(options_of(1), peer(2, listener.peer_port()));
+  tell_until_heard(first, listener, "first");
+  const std::uint64_t failures = metric(first.port(), "lab_peer_failures_total");
+  TestNode second(options_of(1), peer(2, listener.peer_port()));
+  wait_until([&] { return metric(listener.port(), "lab_peer_refused_total") >= 2; });
+  EXPECT_EQ(metric(first.port(), "lab_peer_failures_total"), failures);
+  first.stop().value();
+  tell_until_heard(second, listener, "second");
+}
+
 TEST(PeerLinks, TakeFramesThatComeByteByByte) {
   TestNode listener(options_of(2));
   RawSocket socket(listener.peer_port());
@@ -341,7 +365,8 @@ TEST(PeerLinks, ShowTheirClusterAsSoonAsTheyHaveOne) {
   TestNode speaker(options_of(1), peer(2, port.number()));
   auto links = links_to(port);
   ask(speaker.port(), "/cluster/7");
-  for (auto& [lane, link] : links) EXPECT_EQ(link.hello().badge.cluster, core::ClusterId{7});
+  EXPECT_EQ(links.at(core::Lane::control).hello().badge.cluster, core::ClusterId{7});
+  wait_until([&] { return links.at(core::Lane::bulk).hello().badge.cluster.value == 7; });
 }
 
 TEST(PeerLinks, TryEachAddressOfAPeerThatHasMoved) {

@@ -4,6 +4,7 @@
 #include <netinet/tcp.h>
 
 #include <algorithm>
+#include <array>
 #include <boost/asio/buffer.hpp>
 #include <boost/asio/connect.hpp>
 #include <boost/asio/steady_timer.hpp>
@@ -25,6 +26,10 @@ using Error = boost::system::error_code;
 inline constexpr std::chrono::seconds quiet_outage(2);
 
 inline std::string name_of(core::NodeId node) { return "node " + std::to_string(node.value); }
+
+inline std::string name_of(core::NodeId node, const std::string& address) {
+  return name_of(node) + " at " + address;
+}
 
 inline bool is_hang_up(Error error) {
   return error == boost::asio::error::eof || error == boost::asio::error::connection_reset;
@@ -93,8 +98,13 @@ class PeerSender : public std::enable_shared_from_this<PeerSender> {
 
   /// False when there is no connection or the queue is at its limit, and the message was dropped.
   bool send(std::string_view payload) {
-    if (state_ != State::connected || payload.size() > limits().max_message_bytes) return false;
-    if (writer_.bytes() + held_.bytes() + payload.size() > limits().max_queued_bytes) return false;
+    if (state_ != State::connected) return false;
+    if (payload.size() > limits().max_message_bytes) {
+      return drop("peer_message", "is larger than", limits().max_message_bytes);
+    }
+    if (writer_.bytes() + held_.bytes() + payload.size() > limits().max_queued_bytes) {
+      return drop("peer_link", "does not fit into the link's queue of", limits().max_queued_bytes);
+    }
     const auto delay = links_->faults_.delay_to(peer_);
     if (delay.count() == 0) {
       queue(payload);
@@ -119,6 +129,7 @@ class PeerSender : public std::enable_shared_from_this<PeerSender> {
   /// Also in between, when the badge has changed.
   void greet() {
     if (state_ != State::connected) return;
+    greeted_at_ = std::chrono::steady_clock::now();
     const bool hides_port = only_answers_ || links_->has_announced_stop_;
     wire::append_framed(
         writer_.queue(), static_cast<std::uint16_t>(PeerFrame::hello),
@@ -136,6 +147,8 @@ class PeerSender : public std::enable_shared_from_this<PeerSender> {
   void check_deadline(SteadyTime now) {
     const bool late = now - since_ > std::chrono::milliseconds(limits().connect_timeout_ms);
     if (state_ == State::connecting && late) give_up_connecting();
+    const bool is_due = now - greeted_at_ >= std::chrono::milliseconds(limits().heartbeat_ms);
+    if (lane_ == core::Lane::bulk && is_due && writer_.empty()) greet();
   }
 
   void close() {
@@ -149,6 +162,12 @@ class PeerSender : public std::enable_shared_from_this<PeerSender> {
   enum class State : std::uint8_t { resolving, connecting, connected, waiting };
 
   const PeerLimits& limits() const { return links_->options_.peer_limits; }
+
+  bool drop(std::string_view limit, const std::string& cause, std::uint32_t bytes) const {
+    log_limit(limit, "A message to " + name_of(peer_, target_) + " was dropped, because it " +
+                         cause + " " + std::to_string(bytes) + " bytes.");
+    return false;
+  }
 
   void queue(std::string_view payload) {
     wire::append_frame(writer_.queue(), static_cast<std::uint16_t>(PeerFrame::message), payload);
@@ -188,7 +207,7 @@ class PeerSender : public std::enable_shared_from_this<PeerSender> {
     if (!unreachable_since_) unreachable_since_ = now;
     if (lane_ == core::Lane::control && now - *unreachable_since_ > quiet_outage) {
       if (error == boost::asio::error::operation_aborted) error = boost::asio::error::timed_out;
-      links_->tell("cannot reach " + name_of(peer_) + " at " + target_ + ": " + error.message());
+      links_->tell("cannot reach " + name_of(peer_, target_) + ": " + error.message());
     }
     try_again();
   }
@@ -209,18 +228,26 @@ class PeerSender : public std::enable_shared_from_this<PeerSender> {
   /// A receiver says nothing but why this node is not let in. What ends this read otherwise is the
   /// end of the connection.
   void watch_for_refusal() {
-    socket_.async_read_some(boost::asio::buffer(&answer_, 1),
-                            [self = shared_from_this()](Error error, std::size_t) {
+    socket_.async_read_some(boost::asio::buffer(answer_),
+                            [self = shared_from_this()](Error error, std::size_t bytes) {
                               if (!self->links_) return;
-                              if (!error) self->on_refused();
-                              if (is_hang_up(error)) self->links_->on_hang_up(self->peer_);
+                              if (!error) self->on_answer(bytes);
+                              if (is_hang_up(error))
+                                self->links_->on_hang_up(self->peer_, self->target_);
                               self->on_lost();
                             });
   }
 
-  void on_refused() {
-    const auto why = static_cast<core::Objection>(answer_);
-    links_->tell(name_of(peer_) + " refuses this node: it " + std::string(core::reason(why)), why);
+  void on_answer(std::size_t bytes) {
+    using core::Objection;
+    const auto why = static_cast<Objection>(answer_[0]);
+    if (bytes > 1 || why < Objection::other_cluster || why > Objection::same_number) {
+      return links_->tell("cannot reach " + name_of(peer_, target_) +
+                          ": that address is not a peer port, because it answered in another "
+                          "protocol. Use the node's peer port, not its client port");
+    }
+    links_->tell(
+        name_of(peer_, target_) + " refuses this node: it " + std::string(core::reason(why)), why);
   }
 
   void on_written(Error error) {
@@ -275,7 +302,8 @@ class PeerSender : public std::enable_shared_from_this<PeerSender> {
   SteadyTime since_;    // when that state began
   std::string target_;  // of the current attempt, with the IP address if it is a name
   std::optional<SteadyTime> unreachable_since_;
-  char answer_ = 0;
+  SteadyTime greeted_at_;
+  std::array<char, 2> answer_{};  // a refusal is one byte, so a second byte shows another protocol
   SocketWriter writer_;
   DelayLine held_;  // what a fault delays
   boost::asio::steady_timer release_;

@@ -65,7 +65,12 @@ class FrameSocket {
     return reader_.next().value().value();
   }
   Hello hello() { return wire::decode<Hello>(next().payload).value(); }
-  std::string text() { return wire::decode<toy::Text>(next().payload).value().text; }
+  std::string text() {
+    wire::Frame frame = next();
+    while (frame.kind == static_cast<std::uint16_t>(PeerFrame::hello))
+      frame = next();  // heartbeats
+    return wire::decode<toy::Text>(frame.payload).value().text;
+  }
   RawSocket& socket() { return socket_; }
 
  private:

@@ -68,16 +68,18 @@ class WebSocket : public std::enable_shared_from_this<WebSocket> {
   /// Answers the request that asked for it, and reads on.
   void accept(const HttpRequest& request, std::string_view subprotocol);
   void send(std::string_view frame);
+  void reply(std::string_view frame);
   void flush();
   /// Tells the client why, after all that was sent before.
   void close(websocket::close_code code, std::string_view reason);
   void drop();
-  void check_deadline(SteadyTime now);
+  void check_deadline(SteadyTime now, std::uint32_t response_timeout_ms);
   void read();
   bool is_slow() const { return is_full_; }
 
  private:
   SocketWriter& writer() { return stream_.next_layer().writer(); }
+  bool is_paused() const { return outstanding_ >= limits_.max_outstanding; }
   void heard();
   void on_read(Error error);
   void on_message(std::string_view message);
@@ -96,8 +98,12 @@ class WebSocket : public std::enable_shared_from_this<WebSocket> {
   const SocketLimits& limits_;
   websocket::stream<QueuedStream, false> stream_;
   boost::beast::flat_buffer in_;
-  SteadyTime quiet_since_;  // nothing has come since then, nor been taken
-  bool is_pinged_ = false;  // since then
+  SteadyTime quiet_since_;         // nothing has come since then, nor been taken
+  bool is_pinged_ = false;         // since then
+  std::uint32_t outstanding_ = 0;  // requests without a reply
+  SteadyTime paused_at_;
+  bool has_reply_ = false;           // since the last flush()
+  std::size_t requested_bytes_ = 0;  // of the send buffer: replies, and the pushes that follow them
   bool is_reading_ = false;
   bool is_dirty_ = false;   // flush() will be called
   bool is_full_ = false;    // above the high mark
@@ -128,7 +134,8 @@ void WebSocket::heard() {
 }
 
 void WebSocket::read() {
-  if (is_reading_ || is_full_ || is_ending_ || is_closed_ || !all_.takes_texts_()) return;
+  if (is_reading_ || is_ending_ || is_closed_) return;
+  if (is_paused() || is_full_ || !all_.takes_texts_()) return;
   is_reading_ = true;
   heard();  // or it was not listened to
   stream_.async_read(in_, [self = shared_from_this()](Error error, std::size_t) {
@@ -149,6 +156,7 @@ void WebSocket::on_message(std::string_view message) {
   ++all_.metrics_.web_socket_received;
   all_.bytes_received_ += message.size();
   if (echoes_) return send(frame_of(stream_.got_text() ? Opening::text : Opening::binary, message));
+  if (++outstanding_ == limits_.max_outstanding) paused_at_ = std::chrono::steady_clock::now();
   if (stream_.got_text()) return all_.driver_.on_text(id_, message);
   close(websocket::close_code::unknown_data, "Only text messages are supported.");
 }
@@ -161,12 +169,20 @@ void WebSocket::send(std::string_view frame) {
   if (is_ending_ || is_closed_ || !stream_.is_open()) return;
   if (!frame.starts_with(static_cast<char>(Opening::ping))) ++all_.metrics_.web_socket_sent;
   writer().queue() += frame;
+  if (has_reply_) requested_bytes_ += frame.size();
   if (writer().queue().size() > max_deferred_bytes) all_.has_long_queue_ = true;
   will_write();
 }
 
+void WebSocket::reply(std::string_view frame) {
+  if (outstanding_ == 0) return send(frame);  // a reader's core may reply twice
+  has_reply_ = true;
+  send(frame);
+  if (outstanding_-- == limits_.max_outstanding) read();
+}
+
 void WebSocket::flush() {
-  is_dirty_ = false;
+  is_dirty_ = has_reply_ = false;
   if (is_closed_) return;
   if (is_over_ && writer().empty()) return drain();
   if (!writer().writing() && !writer().queue().empty()) {
@@ -182,7 +198,8 @@ void WebSocket::flush() {
 
 void WebSocket::report_backlog() {
   const std::size_t bytes = writer().bytes();
-  if (bytes > limits_.send_cap_bytes) return drop();
+  requested_bytes_ = std::min(requested_bytes_, bytes);
+  if (bytes - requested_bytes_ > limits_.send_cap_bytes) return drop();
   const bool is_full = bytes > (is_full_ ? limits_.send_low_bytes : limits_.send_high_bytes);
   if (is_full == is_full_) return;
   is_full_ = is_full;
@@ -236,14 +253,24 @@ void WebSocket::drop() {
 }
 
 /// A client that takes what it is sent, however slowly, is not silent.
-void WebSocket::check_deadline(SteadyTime now) {
+void WebSocket::check_deadline(SteadyTime now, std::uint32_t response_timeout_ms) {
   if (writer().stuck(now, limits_.write_timeout_ms)) return drop();
   if (writer().writing()) quiet_since_ = now;
   const auto is_quiet_for = [&](std::uint32_t limit_ms) {
     return now - quiet_since_ > std::chrono::milliseconds(limit_ms);
   };
   if (is_ending_ && is_quiet_for(limits_.close_timeout_ms)) return drop();
-  if (!is_reading_ || is_ending_) return;
+  if (is_ending_) return;
+  if (is_paused() && now - paused_at_ > std::chrono::milliseconds(response_timeout_ms)) {
+    return close(websocket::close_code::try_again_later,
+                 "The pending requests timed out, and their outcome is unknown. Reconnect.");
+  }
+  // The pongs are not read during a pause, but a ping to a client that has gone fails the write.
+  if (is_paused() && is_quiet_for(limits_.silence_ms / 2)) {
+    quiet_since_ = now;
+    send(frame_of(Opening::ping, {}));
+  }
+  if (!is_reading_) return;
   if (is_quiet_for(limits_.silence_ms)) return drop();
   if (is_quiet_for(limits_.silence_ms / 2) && !std::exchange(is_pinged_, true)) {
     send(frame_of(Opening::ping, {}));
@@ -278,7 +305,8 @@ void WebSockets::send(const Outbox::Text& text) {
   const std::string frame = frame_of(Opening::text, text.text);
   for (const core::SessionId session : text.sessions) {
     const auto found = sockets_.find(session.value);
-    if (found != sockets_.end()) found->second->send(frame);
+    if (found == sockets_.end()) continue;
+    text.is_reply ? found->second->reply(frame) : found->second->send(frame);
   }
 }
 
@@ -315,8 +343,8 @@ void WebSockets::drop_all() {
   dirty_.clear();
 }
 
-void WebSockets::check_deadlines(SteadyTime now) {
-  for_each([now](WebSocket& socket) { socket.check_deadline(now); });
+void WebSockets::check_deadlines(SteadyTime now, std::uint32_t response_timeout_ms) {
+  for_each([&](WebSocket& socket) { socket.check_deadline(now, response_timeout_ms); });
 }
 
 void WebSockets::resume() {

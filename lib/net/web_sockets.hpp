@@ -47,7 +47,7 @@ class WebSockets {
   void shut_down();
   /// The same without a word.
   void drop_all();
-  void check_deadlines(SteadyTime now);
+  void check_deadlines(SteadyTime now, std::uint32_t response_timeout_ms);
   /// Reads on after takes_texts() was false.
   void resume();
   std::size_t size() const { return sockets_.size(); }

@@ -218,6 +218,38 @@ TEST(WebSockets, EndWhenNobodyAnswersAPing) {
   EXPECT_EQ(dead.next(), "gone");
 }
 
+TEST(WebSockets, AreNotReadWhileTooManyRequestsWaitAndLoseNoReply) {
+  NodeOptions options;
+  options.socket_limits.max_outstanding = 200;  // so that the replies exceed the cap together
+  options.socket_limits.send_cap_bytes = 1 << 20;
+  TestNode node(options);
+  WebClient client(node);
+  const std::string large(60'000, 'x');
+  client.send(text("nonsense"));  // its reply does not come from the core
+  EXPECT_EQ(client.next(), "text no such verb");
+  for (int i = 0; i < 200; ++i) client.send(text("hold " + large));
+  client.send(text("release"));
+  wait_until([&] { return body_of(ask(node.port(), "/state")) == R"({"kept":"","held":200})"; });
+  ask(node.port(), "/release");
+  for (int i = 0; i < 200; ++i) ASSERT_TRUE(client.next() == "text " + large) << i;
+  EXPECT_EQ(client.next(), "text released");
+}
+
+TEST(WebSockets, ArePingedDuringAPauseAndClosedIfNoReplyComes) {
+  NodeOptions options;
+  options.socket_limits.max_outstanding = 1;
+  options.socket_limits.silence_ms = 400;
+  options.http_limits.response_timeout_ms = 3'000;
+  TestNode node(options);
+  WebClient client(node);
+  client.send(text("hold") + text("echo never read"));
+  int pings = 0;
+  std::string frame;
+  while ((frame = client.next()) == "ping ") ++pings;
+  EXPECT_GT(pings, 1);
+  EXPECT_EQ(frame, "close 1013");
+}
+
 /// More connections than one turn writes to. The test plays the part of the loop.
 class ManyWebSockets : public testing::Test {
  protected:
@@ -277,8 +309,9 @@ TEST_F(ManyWebSockets, AreAllWrittenAtOnceWhenAQueueIsLong) {
 
 TEST_F(ManyWebSockets, ArePingedEvenWhileTheirWriteIsDeferred) {
   sockets_.send({everyone_, "a"});
-  sockets_.check_deadlines(std::chrono::steady_clock::now() +
-                           std::chrono::milliseconds(limits_.silence_ms / 2 + 1));
+  sockets_.check_deadlines(
+      std::chrono::steady_clock::now() + std::chrono::milliseconds(limits_.silence_ms / 2 + 1),
+      HttpLimits{}.response_timeout_ms);
   flush_all();
   sockets_.send({everyone_, "b"});
   flush_all();

@@ -11,6 +11,7 @@ import subprocess
 import unittest
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
+from pathlib import Path
 
 from realtest import GIVE_UP_AFTER_S, ROOT, Server, free_port, wait_for
 from test_chat import ChatTest, Member, WebSocket
@@ -113,6 +114,19 @@ class Servers(ChatTest):
                     bob.say("too late")
                     connection.socket.shutdown(socket.SHUT_WR)
                     self.assertEqual(connection.file.read(), b"")
+
+    def test_answer_all_of_many_large_requests_that_are_sent_at_once(self):
+        for server in self.servers():
+            Member(self, [server], "Bob", "fuzz").say(*["x" * 4000] * 50)
+            for request, answer in ((b'{"type":"read","room":"fuzz"}', b'"page"'), (JOIN, b'"joined"')):
+                connection = self.connect(server)
+                connection.socket.sendall(encode([(0x81, request)] * 1000, masked=True))
+                for _ in range(1000):
+                    while answer not in connection.frame()[2][:20]:  # a closed connection raises an error
+                        pass
+            for node in (server, self.broker):
+                peak_kib = re.search(r"VmHWM:\s*(\d+)", Path(f"/proc/{node.process.pid}/status").read_text())[1]
+                self.assertLess(int(peak_kib), 200_000, node.name)
 
     def test_survive_damaged_frames_and_shut_down_cleanly(self):
         for server in self.servers():

@@ -35,7 +35,7 @@ class Disks(Mistakes):
         cluster.kill(2)
         self.lose_disk(2)
         two, _ = self.start_some(cluster, 2, 3)
-        for who, whom in ((two, "node 3 refuses this node"), (cluster.running[3], "refused node 2")):
+        for who, whom in ((two, r"node 3 at \S+ refuses this node"), (cluster.running[3], r"refused node 2 at \S+")):
             line = who.wait_for_line(f"{whom}: it has a different disk than the cluster recorded.*").group()
             self.assertIn("curl -X DELETE http://HOST:PORT/cluster/members/ID", line)
         [one] = self.start_some(cluster, 1)
@@ -96,8 +96,8 @@ class Clusters(Mistakes):
         cluster.put_until_done(one, "a", "x")
         cluster.peers = all_peers
         two, _ = self.start_some(cluster, 2, 3)
-        two.wait_for_line("node 1 refuses this node: it is not a member of the cluster. To add it")
-        one.wait_for_line("refused node 2: it is not a member of the cluster")
+        two.wait_for_line(f"node 1 at {cluster.address(1)} refuses this node: it is not a member of the cluster. To add")
+        one.wait_for_line(f"refused node 2 at {cluster.address(2)}: it is not a member of the cluster")
         self.assertEqual(one.get("a"), b"x")
         self.assertEqual([member["id"] for member in one.cluster()["members"]], [1])
 

@@ -172,7 +172,7 @@ class Disks(StoreTest):
         self.lose_disk(3)
         self.start_node(2)
         self.start_node(3)
-        for number, line in ((3, "node 2 refuses this node"), (2, "refused node 3")):
+        for number, line in ((3, r"node 2 at \S+ refuses this node"), (2, r"refused node 3 at \S+")):
             refusal = f"{line}: it has a different disk than the cluster recorded.*--new-cluster"
             self.nodes[number].wait_for_line(refusal)
         self.assertEqual(self.nodes[3].get("a"), "too_few_nodes")

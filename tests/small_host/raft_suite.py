@@ -164,7 +164,7 @@ class RaftHostTests:
         put = b"PUT /kv/a HTTP/1.1\r\nHost: localhost\r\n"
         for status, head in [(400, b"hello"), (400, put + b"Content-Length: -1"), (431, put + b"X: " + b"x" * 20_000),
                              (400, put + b"Transfer-Encoding: chunked\r\n\r\n-1"),
-                             (100, put + b"Content-Length: 5\r\nExpect: 100-continue")]:
+                             (200, b"GET /health HTTP/1.0"), (100, put + b"Content-Length: 5\r\nExpect: 100-continue")]:
             self.assertEqual(send_raw(node.port, head + b"\r\n\r\n"), b"HTTP/1.1 %d" % status)
         for garbage in (put + b"\r\n", b"null" + b" " * 50 + b"\n", b"x" * 17 * MIB):
             self.assertEqual(send_raw(node.peer_port, garbage).strip(b"\n"), b"")  # apart from keepalive bytes

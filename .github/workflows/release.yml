@@ -14,6 +14,7 @@ jobs:
       matrix:
         arch: [amd64, arm64]
     runs-on: ${{ matrix.arch == 'arm64' && 'ubuntu-24.04-arm' || 'ubuntu-24.04' }}
+    continue-on-error: ${{ matrix.arch == 'arm64' }} # amd64 is published either way
     timeout-minutes: 120
     container:
       image: debian:12 # the oldest supported C library
@@ -46,6 +47,7 @@ jobs:
       matrix:
         arch: [amd64, arm64]
     runs-on: ${{ matrix.arch == 'arm64' && 'ubuntu-24.04-arm' || 'ubuntu-24.04' }}
+    continue-on-error: ${{ matrix.arch == 'arm64' }}
     timeout-minutes: 30
     permissions:
       contents: read
@@ -82,14 +84,16 @@ jobs:
         with:
           pattern: package-*
           merge-multiple: true
-      - name: Give both images one name, and attach the packages to the tag's release
+      - name: Give the images one name, and attach the packages to the tag's release
         env:
           GH_TOKEN: ${{ github.token }}
           GH_REPO: ${{ github.repository }}
         run: |
           image=ghcr.io/${GITHUB_REPOSITORY,,}:$GITHUB_REF_NAME
           docker login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<<"$GH_TOKEN"
-          docker buildx imagetools create --tag "$image" "$image-amd64" "$image-arm64"
+          images=("$image-amd64")
+          if docker buildx imagetools inspect "$image-arm64"; then images+=("$image-arm64"); fi
+          docker buildx imagetools create --tag "$image" "${images[@]}"
           files=$GITHUB_SERVER_URL/$GITHUB_REPOSITORY/blob/$GITHUB_REF_NAME
           cat >notes.md <<NOTES
           See the [changelog]($files/CHANGELOG.md).

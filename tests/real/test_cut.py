@@ -27,13 +27,13 @@ class Cut(RealTest):
     def test_a_cut_that_nobody_tells_of(self):
         network = own_network()
         if not network:
-            return self.try_one_link()
+            self.try_one_link()
+            self.skipTest("needs network-namespace: with iptables in it; only the test of one link has run")
         inside = [sys.executable, "-B", "-m", "unittest", "cut_inside"]
         up = ["sh", "-c", 'ip link set lo up && exec "$@"', "sh"]
         subprocess.run([*network, *up, *inside], check=True)
 
     def try_one_link(self):
-        print("no network of its own can be made here: one link is tried")
         other = socket.create_server(("127.0.0.1", 0))
         self.addCleanup(other.close)
         peers = f"1=127.0.0.1:{free_port()},2=127.0.0.1:{other.getsockname()[1]}"

@@ -84,6 +84,7 @@ doctor_packages() {
   doctor_set api "./lab test real" "./lab test real installs it"
   doctor_set proxy "the proxy test of ./lab test real" "./lab test real installs it"
   doctor_set disks "the full disks of ./lab test real" "./lab test real installs it"
+  doctor_set firewall "the silent partition of ./lab test real" "./lab test real installs it"
   doctor_set clang "./lab test unit, threads, fuzz" "./lab test unit installs it"
   doctor_set style "./lab fmt, tidy" "./lab tidy installs it"
   doctor_set web "the playgrounds and editors" "./lab book build installs it"

@@ -22,20 +22,29 @@ export async function openLab(context) {
     mkdirSync(dirname(`${folder}/${file}`), { recursive: true });
     writeFileSync(`${folder}/${file}`, text);
   }
-  const env = { ...process.env, LAB_SYSTEMS: folder, LAB_STATE: `${folder}/state` };
+  const env = { ...process.env, LAB_SYSTEMS: folder, LAB_STATE: `${folder}/state`, LAB_MINE: `${folder}/my` };
   const run = (command) => promisify(exec)(`set -e; ${command}`, { env });
   const browser = await openAt(undefined, () => run('./lab down'));
   context.after(() => browser.close().then(() => rmSync(folder, { recursive: true })));
 
-  /** Starts a system, and returns its page. */
-  async function up(system, language) {
+  async function start(system, core) {
     const port = await freePort(PORTS_OF_A_SYSTEM);
-    const core = language === 'Python' ? `--core '${pythonCores[system]}'` : '';
-    await run(`./lab up ${system} -d --port ${system}=${port} ${core}`);
+    const { stdout: printed } = await run(`./lab up ${system} -d --port ${system}=${port} ${core}`);
     const page = await browser.page({ at: `http://127.0.0.1:${port}` });
     page.context().setDefaultTimeout(60_000);
     await page.goto('/');
-    return page;
+    return { page, printed };
   }
-  return { up, run };
+
+  /** Starts a system, and returns its page. */
+  const up = async (system, language) =>
+    (await start(system, language === 'Python' ? `--core '${pythonCores[system]}'` : '')).page;
+
+  /** Starts a system with these files as the answer to an exercise. Returns its page, and what ./lab up printed. */
+  function upMine(system, name, files) {
+    mkdirSync(`${env.LAB_MINE}/${name}`, { recursive: true });
+    for (const [file, text] of Object.entries(files)) writeFileSync(`${env.LAB_MINE}/${name}/${file}`, text);
+    return start(system, `--mine ${name}`);
+  }
+  return { up, upMine, run };
 }

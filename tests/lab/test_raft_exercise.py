@@ -42,6 +42,30 @@ class RaftExercise(LabTest):
             self.assertIn(old, file.read_text())
             file.write_text(file.read_text().replace(old, new))
 
+    def test_raft_names_the_system_and_a_crash_on_real_nodes_leads_to_its_line(self):
+        up = ("up", "raft", "--mine", "raft", "-d", "--port", f"raft={free_port()}")
+        self.addCleanup(self.lab, "down")
+        self.start_at(2, "py", [("self.votes.add(", "self.votes.append(")])
+        failed = self.lab(*up)
+        self.assertEqual(failed.returncode, 1, failed.stdout)
+        self.assertRegex(failed.stderr, r"(?s)node\.py.*AttributeError")
+        self.start_at(6, "py", [("def on_client_request(self, command: Command)", "def on_client_request(self)")])
+        address = re.search(r"http://\S+", self.lab_ok(*up))[0]
+        self.assertRaises(OSError, urllib.request.urlopen, f"{address}/kv/a")
+        wait_for(lambda: "./lab logs node-1" in self.lab_ok("status"), "the name of the log")
+        self.assertIn("TypeError", self.lab_ok("logs", "raft", "-n", "500"))
+
+    def test_restart_never_runs_an_older_build(self):
+        self.addCleanup(self.lab, "down")
+        self.start_at(2, "cpp", [])
+        self.lab_ok("up", "consensus", "--mine", "raft", "-d", f"--port=raft={free_port()}")
+        before = self.processes()["node-1"]["pid"]
+        self.start_at(2, "cpp", [("struct Node", "misspelled struct Node")])
+        self.assertRegex(self.lab("restart", "node-1").stderr, "(?s)misspelled.*nothing was restarted")
+        self.start_at(2, "py", [])
+        self.assertIn("./lab down consensus", self.lab("restart", "raft").stderr)
+        self.assertEqual(self.processes()["node-1"]["pid"], before)
+
     def test_five_steps_may_use_the_names_of_later_steps(self):
         for language, (_, edits) in OWN_NAMES.items():
             self.start_at(6, language, edits)

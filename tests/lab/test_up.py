@@ -210,6 +210,18 @@ class Up(LabTest):
         self.assertEqual(self.processes()["one"]["state"], "running")
         self.assertNotEqual(self.processes()["one"]["pid"], first)
 
+    def test_several_names_and_a_system_are_accepted_and_an_unknown_name_changes_nothing(self):
+        self.lab_ok("up", "web", "talkers", "-d")
+        before = self.processes()
+        self.assertIn("no process 'nobody', so nothing was changed", self.lab("kill", "one", "nobody").stderr)
+        self.assertEqual(self.processes(), before)
+        self.assertEqual(self.lab_ok("kill", "one", "two", "one"), "one is killed\ntwo is killed\n")
+        self.lab_ok("restart", "web")
+        restarted = {name for name, process in self.processes().items() if process["pid"] != before[name]["pid"]}
+        self.assertEqual(restarted, {"front", "one", "two"})
+        names = {line.split()[0] for line in self.lab_ok("logs", "talkers", "-n", "2").splitlines()}
+        self.assertEqual(names, {"first", "second"})
+
     def test_restart_ends_a_paused_process_and_starts_it_again(self):
         self.lab_ok("up", "web", "-d")
         before = self.processes()["front"]["pid"]

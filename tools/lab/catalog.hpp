@@ -38,13 +38,14 @@ struct SystemSpec {
   bool only_by_name = false;      // `./lab up` alone leaves it out
   std::set<std::uint16_t> ports;  // all that its servers listen on
   std::vector<ProcessSpec> processes;
-  std::vector<std::string> tries;     // what a reader may try next
-  std::string leader;                 // where its servers say who leads; empty: nobody does
-  std::vector<std::string> programs;  // what its processes run, below a build folder
-  std::vector<std::string> soon;      // what its sessions need soon after, as targets of the build
-  std::string variant;                // Variant::flag()
-  std::string simulator;              // a path below a build folder; empty: it has none
-  std::string any_core_simulator;     // the same for --core; empty: the system takes no other core
+  std::vector<std::string> tries;            // what a reader may try next
+  std::vector<std::string> tries_with_mine;  // replaces that under --mine
+  std::string leader;                        // where its servers say who leads; empty: nobody does
+  std::vector<std::string> programs;         // what its processes run, below a build folder
+  std::vector<std::string> soon;   // what its sessions need soon after, as targets of the build
+  std::string variant;             // Variant::flag()
+  std::string simulator;           // a path below a build folder; empty: it has none
+  std::string any_core_simulator;  // the same for --core; empty: the system takes no other core
   std::vector<std::string> engines;
 };
 

@@ -27,14 +27,15 @@ struct LogOptions {
   std::size_t lines = 50;  // at most so many of what is there
 };
 
-// name: a process; empty for all of them.
+// name: a process or a system; empty for all of them.
 int logs(const Paths& paths, const std::string& name, const LogOptions& options);
 
 // systems: those to stop; none: everything.
 int down(const Paths& paths, const std::vector<std::string>& systems);
 
-// what: kill, pause, resume or restart. asked: a process, or `leader` for the one that leads.
-int change(const Paths& paths, const std::string& what, const std::string& asked);
+// what: kill, pause, resume or restart. asked: processes, `leader` for the one that leads, and for
+// restart also systems. Nothing is changed if a name is unknown.
+int change(const Paths& paths, const std::string& what, const std::vector<std::string>& asked);
 
 // What the commands say that change what runs, when nothing does.
 Problem nothing_runs();

@@ -6,8 +6,10 @@
 
 #include <algorithm>
 #include <chrono>
+#include <set>
 #include <thread>
 
+#include "catalog.hpp"
 #include "commands.hpp"
 #include "process/log_file.hpp"
 #include "run_state.hpp"
@@ -19,17 +21,26 @@ namespace {
 
 constexpr std::chrono::milliseconds follow_interval{200};
 
-using Shown = std::function<std::string(const std::string&)>;
+constexpr std::size_t lines_of_a_failure = 12;
 
-// The last lines of the file and then what comes, each as `shown` gives it.
+using Shown = std::function<std::string(const std::string&)>;
+using Filter = std::function<bool(const std::string&)>;
+
+// The last lines of the file and then what comes, each as `shown` gives it. With a filter, only the
+// lines that it accepts count.
 void show_lines(const std::filesystem::path& file, std::size_t lines, const Shown& shown,
-                const std::function<bool()>& goes_on) {
+                const std::function<bool()>& goes_on, const Filter& accepts = {}) {
   LogFollower follower(file);
-  for (const std::string& line : last_lines(file, lines)) show(shown(line) + "\n");
+  const auto show_last = [&](std::vector<std::string> all, std::size_t count) {
+    if (accepts) std::erase_if(all, std::not_fn(accepts));
+    for (std::size_t i = all.size() - std::min(count, all.size()); i < all.size(); ++i)
+      show(shown(all[i]) + "\n");
+  };
+  show_last(last_lines(file, accepts ? SIZE_MAX : lines), lines);
   for (bool more = goes_on(); more;) {
     std::this_thread::sleep_for(follow_interval);
     more = goes_on();
-    for (const std::string& line : follower.new_lines()) show(shown(line) + "\n");
+    show_last(follower.new_lines(), SIZE_MAX);
   }
 }
 
@@ -61,7 +72,28 @@ class Named {
   std::size_t width_ = 0;
 };
 
+// Those of its engine too, if one is running. Empty if there is no such system.
+std::set<std::string> processes_of(const Paths& paths, const std::string& name) {
+  std::set<std::string> names;
+  for (const SystemSpec& system : read_catalog(paths, {}).value_or(Catalog{}).systems) {
+    if (system.name != name) continue;
+    for (const ProcessSpec& process : system.processes) names.insert(process.name);
+  }
+  for (const ProcessRecord& process : read_record(paths.run).value_or(RunRecord{}).processes) {
+    if (process.system == name) names.insert(process.name);
+  }
+  return names;
+}
+
 }  // namespace
+
+std::string end_of_log(const Paths& paths, const std::string& name) {
+  const std::filesystem::path file = paths.log / (name + ".log");
+  std::string text = "The end of its log (" + file.string() + "):";
+  for (const std::string& line : last_lines(file, lines_of_a_failure))
+    text += "\n  | " + printable(line);
+  return text;
+}
 
 void follow_all_logs(const Paths& paths, std::size_t lines, const std::function<bool()>& goes_on) {
   show_lines(paths.log / all_lines_name, lines, Named(paths), goes_on);
@@ -74,6 +106,12 @@ int logs(const Paths& paths, const std::string& name, const LogOptions& options)
     return 0;
   }
   const std::filesystem::path file = paths.log / (name + ".log");
+  if (const auto names = processes_of(paths, name); !names.empty() && !names.contains(name)) {
+    show_lines(
+        paths.log / all_lines_name, options.lines, Named(paths), goes_on,
+        [&](const std::string& line) { return names.contains(line.substr(0, line.find('\t'))); });
+    return 0;
+  }
   const bool plain = !name.contains('/');
   if (!plain || !std::filesystem::exists(file)) {
     return report({fmt::format("there is no log of '{}'.", printable(name)),

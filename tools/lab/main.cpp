@@ -26,7 +26,7 @@ struct Asked {
   LogOptions logs;
   std::string name, system, diff, mine;
   bool json = false, check = false;
-  std::vector<std::string> ports, groups, systems;
+  std::vector<std::string> ports, groups, systems, names;
   std::function<int(const Paths&)> command;
 };
 
@@ -56,8 +56,9 @@ void add_running(CLI::App& app, Asked& asked) {
   status_command->callback(
       [&] { asked.command = [&](const Paths& paths) { return status(paths, asked.json); }; });
 
-  CLI::App* logs_command = app.add_subcommand("logs", "the log of one process, or of all");
-  logs_command->add_option("name", asked.name, "a process of ./lab status");
+  CLI::App* logs_command =
+      app.add_subcommand("logs", "the log of one process, of one system, or of all");
+  logs_command->add_option("name", asked.name, "a process of ./lab status, or a system");
   logs_command->add_flag("-f,--follow", asked.logs.follow, "follow new lines until Ctrl-C");
   logs_command->add_option("-n,--lines", asked.logs.lines, "the last N lines")
       ->check(CLI::Range(1, 1'000'000))
@@ -72,16 +73,16 @@ void add_running(CLI::App& app, Asked& asked) {
       [&] { asked.command = [&](const Paths& paths) { return down(paths, asked.systems); }; });
 
   for (const auto& [what, about] :
-       {std::pair{"kill", "kill one process, as a crash would"},
-        std::pair{"pause", "freeze one process"}, std::pair{"resume", "resume a paused process"},
-        std::pair{"restart", "stop one process if it is running, and start it"}}) {
+       {std::pair{"kill", "kill processes, as a crash would"},
+        std::pair{"pause", "freeze processes"}, std::pair{"resume", "resume paused processes"},
+        std::pair{"restart", "stop processes or systems if they are running, and start them"}}) {
     CLI::App* command = app.add_subcommand(what, about);
     command
-        ->add_option("name", asked.name,
-                     "a process of ./lab status; leader picks the current leader")
+        ->add_option("name", asked.names,
+                     "processes of ./lab status; leader picks the current leader")
         ->required();
     command->callback([&, verb = std::string(what)] {
-      asked.command = [&, verb](const Paths& paths) { return change(paths, verb, asked.name); };
+      asked.command = [&, verb](const Paths& paths) { return change(paths, verb, asked.names); };
     });
   }
 }

@@ -1,5 +1,6 @@
 #include "mine.hpp"
 
+#include <fmt/format.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -28,6 +29,17 @@ std::expected<std::vector<std::string>, int> build_mine(const Paths& paths, cons
   std::filesystem::remove(file);
   if (words.empty()) return std::unexpected(report({"cannot read " + file.string(), {}}));
   return words;
+}
+
+int rebuild_mine(const Paths& paths, const SystemRecord& system) {
+  const auto built = build_mine(paths, system.mine(), "core", system.name);
+  if (!built) return report({"nothing was restarted.", {}, built.error()});
+  if (built->front() == read_own_core(paths.run, system.mine()).command) return 0;
+  return report(
+      {fmt::format("my/{} needs another command than the running nodes have, so nothing "
+                   "was restarted.",
+                   system.mine()),
+       {fmt::format("Run ./lab down {0}, then ./lab up {0} {1} -d", system.name, system.variant)}});
 }
 
 int torture_mine(const Paths& paths, const std::string& name, std::vector<std::string> arguments) {

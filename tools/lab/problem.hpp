@@ -18,4 +18,15 @@ struct Problem {
   int exit_status = 1;
 };
 
+// The first line says what happened, and the other lines are the advice.
+inline Problem as_problem(const std::string& lines) {
+  Problem problem{lines.substr(0, lines.find('\n')), {}};
+  for (std::size_t at = lines.find('\n'); at != std::string::npos;) {
+    const std::size_t end = lines.find('\n', at + 1);
+    problem.mend.push_back(lines.substr(at + 1, end == std::string::npos ? end : end - at - 1));
+    at = end;
+  }
+  return problem;
+}
+
 }  // namespace lab

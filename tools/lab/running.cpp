@@ -8,6 +8,8 @@
 
 #include "commands.hpp"
 #include "leader.hpp"
+#include "logs.hpp"
+#include "mine.hpp"
 #include "nodes.hpp"
 #include "process/control.hpp"
 #include "run_state.hpp"
@@ -141,6 +143,18 @@ std::string on_their_way(const RunRecord& record) {
   return text;
 }
 
+// The logs of the nodes that a reader's core may have brought down.
+std::string logs_to_read(const RunRecord& record) {
+  std::string text;
+  for (const ProcessRecord& process : record.processes) {
+    const auto system = std::ranges::find(record.systems, process.system, &SystemRecord::name);
+    if (system == record.systems.end() || system->mine().empty()) continue;
+    if (process.state != State::died || process.detail.contains("by ./lab")) continue;
+    text += fmt::format("{0} has exited. Read the end of its log: ./lab logs {0}\n", process.name);
+  }
+  return text;
+}
+
 // Processes of a supervisor that was killed. Linux ends them with it; elsewhere they may go on.
 std::vector<ProcessRecord> left_over(const RunRecord& record) {
   std::vector<ProcessRecord> alive;
@@ -167,7 +181,7 @@ int status(const Paths& paths, bool json) {
   }
   show(as_table(rows_of(paths, record)));
   if (up) {
-    show(on_their_way(record));
+    show(logs_to_read(record) + on_their_way(record));
     return 0;
   }
   show("The ./lab up that started these was killed. ");
@@ -236,12 +250,9 @@ int down(const Paths& paths, const std::vector<std::string>& systems) {
   return 0;
 }
 
-int change(const Paths& paths, const std::string& what, const std::string& asked) {
-  if (!is_up(paths.run)) return report(nothing_runs());
-  const RunRecord record = read_record(paths.run).value_or(RunRecord{});
-  const auto named = process_named(paths, record, asked);
-  if (!named) return report(named.error());
-  const std::string& name = *named;
+namespace {
+
+int change_one(const Paths& paths, const std::string& what, const std::string& name) {
   const auto state_of = [&]() -> std::optional<ProcessRecord> {
     const auto latest = read_record(paths.run);
     if (!latest) return std::nullopt;
@@ -264,9 +275,55 @@ int change(const Paths& paths, const std::string& what, const std::string& asked
     show(fmt::format("{} runs again (pid {})\n", name, after->identity.pid));
     return 0;
   }
-  return report(
-      {fmt::format("{} did not start: {}.", name, after ? state_now(*after).words() : "gone"),
-       {fmt::format("./lab logs {} shows why.", name)}});
+  return report(as_problem(fmt::format("{} did not start: {}.\n{}\n./lab logs {} shows more.", name,
+                                       after ? state_now(*after).words() : "gone",
+                                       end_of_log(paths, name), name)));
+}
+
+// The processes that the names stand for, each once.
+std::expected<std::vector<ProcessRecord>, Problem> processes_named(
+    const Paths& paths, const RunRecord& record, const std::vector<std::string>& names,
+    bool accepts_systems) {
+  std::vector<ProcessRecord> found;
+  for (const std::string& asked : names) {
+    const auto name = process_named(paths, record, asked);
+    if (!name) return std::unexpected(name.error());
+    bool is_known = false;
+    for (const ProcessRecord& process : record.processes) {
+      if (process.name != *name && !(accepts_systems && process.system == *name)) continue;
+      is_known = true;
+      if (std::ranges::count(found, process.name, &ProcessRecord::name) == 0)
+        found.push_back(process);
+    }
+    if (is_known) continue;
+    return std::unexpected(
+        Problem{fmt::format("there is no process '{}', so nothing was changed.", printable(asked)),
+                {"./lab status lists the processes."}});
+  }
+  return found;
+}
+
+}  // namespace
+
+int change(const Paths& paths, const std::string& what, const std::vector<std::string>& asked) {
+  if (!is_up(paths.run)) return report(nothing_runs());
+  const RunRecord record = read_record(paths.run).value_or(RunRecord{});
+  const auto processes = processes_named(paths, record, asked, what == "restart");
+  if (!processes) return report(processes.error());
+  for (const SystemRecord& system : record.systems) {
+    const auto runs_its_core = [&](const ProcessRecord& process) {
+      return process.system == system.name && !process.address.empty();
+    };
+    if (what != "restart" || system.mine().empty()) continue;
+    if (std::ranges::none_of(*processes, runs_its_core)) continue;
+    if (const int status = rebuild_mine(paths, system); status != 0) return status;
+  }
+  int status = 0;
+  for (const ProcessRecord& process : *processes) {
+    status = std::max(status, change_one(paths, what, process.name));
+    if (status != 0 && what == "restart") break;  // the remaining nodes keep running
+  }
+  return status;
 }
 
 }  // namespace lab

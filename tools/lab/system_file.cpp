@@ -135,6 +135,7 @@ SystemSpec read_system(Table table, const std::string& engine) {
   system.only_by_name = table.flag("only_by_name");
   system.simulator = table.optional_text("simulator");
   system.any_core_simulator = table.optional_text("any_core_simulator");
+  system.tries_with_mine = table.texts("try_with_mine");
   system.soon = table.texts("build_ahead");
   for (const std::string& simulator : {system.any_core_simulator, system.simulator}) {
     if (!simulator.empty()) system.soon.insert(system.soon.begin(), simulator);

@@ -133,6 +133,27 @@ class Grade(unittest.TestCase):
             "anon_Xk3pQ": "passed", "anon_27342": "passed", "bob": "passed", "gray": "passed", "kim": "ambiguous",
             "cs_101_20261_ann": "missing", "cs_101_20262_bob": "missing", "hw_2026_10_pat": "archive"})
 
+    def test_moodle_and_blackboard_give_each_student_one_row(self):
+        attempt = "attempt_2027-01-11-22-29-43"
+        self.hand_in("", dict.fromkeys([
+            "Ann Lee_11_assignsubmission_file/ballots.py", "Ann Lee_11_assignsubmission_onlinetext/onlinetext.html",
+            "Ann Lee_12_assignsubmission_file_ballots.py", f"Lab_1_20261234_{attempt}_ballots.py",
+            f"Lab_1_20261234_{attempt}.txt", f"Lab_1_bo_ray_{attempt}_ballots.py", f"Lab_1_al_ray_{attempt}.txt",
+        ], RIGHT))
+        self.assertEqual({row["student"]: row["result"] for row in self.grade(NAME, "--seeds", "1")}, {
+            "Ann Lee_11": "passed", "Ann Lee_12": "passed", "20261234": "passed", "bo_ray": "passed",
+            "al_ray": "missing"})
+
+    def test_a_name_may_have_a_prefix_unless_the_exact_name_is_there(self):
+        self.hand_in("", {
+            "Ann - ballots.py": RIGHT, "bob/ballots.py": RIGHT, "bob/test_ballots.py": "x", "cy/myballots.py": RIGHT,
+            "di/ballots.ts": TYPESCRIPT.solved()["ballots.ts"], "di/test_ballots.py": "x",
+            "ed/Ed_ballots.hpp": CPP.solved()["ballots.hpp"],
+            "ed/Ed_ballots.cpp": CPP.solved()["ballots.cpp"].replace('"ballots.hpp"', '"Ed_ballots.hpp"'),
+            "lab_1_20261_ballots.py": RIGHT, "lab_1_20262_ballots.py": WRONG})
+        self.assertEqual([row["result"] for row in self.grade(NAME, "--seeds", "3")],
+                         ["passed", "passed", "missing", "passed", "passed", "passed", "failed"])
+
     def test_a_deadline_is_no_verdict_and_a_second_run_keeps_the_first(self):
         self.hand_in("ann", {"ballots.py": "import time\ntime.sleep(600)\n"})
         self.hand_in("bob", {})

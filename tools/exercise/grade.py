@@ -23,6 +23,7 @@ import commands
 import interpreters
 import progress
 import sources
+import students
 import submissions
 from answers import Answer
 from check import listed
@@ -61,8 +62,8 @@ def grade(folder: Path, exercises: Sequence[Exercise], options: Options, out: Pa
         raise Broken("none of these exercises has steps; leave out --step.")
     assigned = {one.name: [at_step(commands.in_language(one.name, language), options.step)
                            for language in one.languages] for one in exercises}
-    students = submissions.students_in(folder)
-    if not students:
+    handed_in = students.students_in(folder)
+    if not handed_in:
         raise Broken(f"{folder} is empty. Give each student a folder in it, such as {folder / 'ann'}.")
     print("This runs the students' code with your permissions. There is no sandbox.", file=sys.stderr)
     if error := build.build([], [f"exercises/exercise_{one.harness}" for one in exercises]).error:
@@ -70,10 +71,10 @@ def grade(folder: Path, exercises: Sequence[Exercise], options: Options, out: Pa
     for ending in (signal.SIGTERM, signal.SIGHUP):  # so that the running check is stopped too
         signal.signal(ending, lambda number, _: sys.exit(128 + number))
     out = new_folder(folder, out)
-    names, total = list(read_exercises()), len(students) * len(assigned)
-    widths = [max(len(printable(name)) for name in column) for column in (students, assigned)]
+    names, total = list(read_exercises()), len(handed_in) * len(assigned)
+    widths = [max(len(printable(name)) for name in column) for column in (handed_in, assigned)]
     rows: list[Row] = []
-    for student, paths in students.items():
+    for student, paths in handed_in.items():
         for row, report in rows_of(student, paths, assigned, names, options, out):
             file = Path("reports", student, f"{row.exercise}.txt")
             write(out, {str(file): (report or f"{row.result}: {row.cause}\n").encode(errors="backslashreplace")})
@@ -97,7 +98,7 @@ def new_folder(folder: Path, chosen: Path | None) -> Path:
     for out in [chosen] if chosen else (folder / f"grades-{number}" for number in itertools.count(1)):
         with contextlib.suppress(FileExistsError):
             out.mkdir(parents=True)
-            (out / submissions.RESULTS_MARK).touch()
+            (out / students.RESULTS_MARK).touch()
             return out
     raise Broken(f"{chosen} already exists, and nothing was graded. Give --out a new folder.")
 
@@ -117,7 +118,7 @@ def rows_of(student: str, paths: list[Path], assigned: dict[str, list[Exercise]]
         row = blank[name]
         is_untouched = all(one.is_starter for one in versions)
         if packed and is_untouched:
-            steps = listed([f"{path} into {submissions.ARCHIVE.sub('/', path.name)} beside it" for path in packed])
+            steps = listed([f"{path} into {students.ARCHIVE.sub('/', path.name)} beside it" for path in packed])
             yield replace(row, result="archive", cause=f"unpack {steps}, and grade again"), ""
         elif not versions:
             yield absent(row, submission, assigned[name]), ""
@@ -144,7 +145,7 @@ def rows_of(student: str, paths: list[Path], assigned: dict[str, list[Exercise]]
 
 def absent(row: Row, submission: Submission, languages: list[Exercise]) -> Row:
     export_name = rf"(course-work.*|{re.escape(row.student)})\.json"
-    if damaged := [path for path in submission.others if re.fullmatch(export_name, submissions.uploaded(path).name)]:
+    if damaged := [path for path in submission.others if re.fullmatch(export_name, students.uploaded(path).name)]:
         return replace(row, result="unreadable", cause=f'{listed(damaged)} is damaged, or not from "Export my work"')
     found = [f"{path} (empty)" if not text.strip() else path for path, text in submission.files.items()
              if path.parent.parent not in submission.exports]

@@ -5,26 +5,16 @@ import itertools
 import json
 import os
 import re
-from collections import Counter
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path, PurePath
 
 from exercises import Exercise
 from stages import CPP, ROOT, folder_of
+from students import ARCHIVE, CLUTTER, RESULTS_MARK, stem_of, uploaded
 
-RESULTS_MARK = ".lab-grades"  # in a folder that `grade` wrote
 EXPORT_FORMAT = "distributed-systems-course/1"  # see theme/work.js
-CLUTTER = re.compile(r"\..*|__MACOSX|__pycache__|node_modules|venv|Thumbs\.db|desktop\.ini", re.DOTALL)
-ARCHIVE = re.compile(r"\.(zip|7z|rar|t[gx]z|tar|(tar\.)?(gz|bz2|xz|zst))$", re.IGNORECASE)
 COPY = re.compile(r"( ?\(\d+\)|[ -]\d+|( -)? copy)+(?=\.\w+$)")  # how browsers and file managers name a second file
-# Canvas exports STUDENT[_LATE]_USER_UPLOAD_FILE, or a page for a typed text or a link. USER and UPLOAD are numbers.
-# With anonymous grading, [LATE_]anon_ID precedes UPLOAD. A short UPLOAD could be part of a date, as in
-# hw_2026_10_ann.zip, so it counts only before the name of a source file or an export.
-CANVAS = re.compile(r"""( (late_)?(?P<anonymous>anon_[a-z\d]{5}) | (?P<student>.+?)(_late)?_(?P<user>\d+) ) _
-                        ( (\d{5,} | \d+(?=_(\D.*\.(py|ts|m?js|[ch]pp|h) | course-work.*)$)) _(?P<file>.+)
-                        | (text|link)\.html )""", re.IGNORECASE | re.VERBOSE)
-REUPLOAD = re.compile(r"(?<=.)(-[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}|-\d+)+(?=\.)")
 SUFFIXES = {CPP: (".cpp", ".hpp", ".h"), "python": (".py",), "typescript": (".ts", ".js", ".mjs")}
 SOURCES = tuple(itertools.chain(*SUFFIXES.values()))
 SYSTEM_HEADERS = Path("/usr/include")
@@ -60,6 +50,11 @@ class Version:
         return " and ".join(map(str, self.origins.values()))
 
     @property
+    def is_guessed(self) -> bool:
+        """Whether one of its files only ends with the proper name, as ann_queue.py does."""
+        return any(proper_name(path) != name for name, path in self.origins.items())
+
+    @property
     def lacks(self) -> list[str]:
         return [name for name in self.exercise.files if name not in self.files]
 
@@ -89,42 +84,6 @@ def is_skipped(path: Path) -> bool:
     is_backup = re.fullmatch(r"[a-z-]+\.\d+", path.name) and folder_of(path.stem).is_dir()
     is_backup = is_backup and path.with_suffix("").is_dir()
     return bool(CLUTTER.fullmatch(path.name) or is_backup or os.path.exists(path / RESULTS_MARK))
-
-
-def students_in(folder: Path) -> dict[str, list[Path]]:
-    """By name. A file belongs to the student that it is named after, so ann.zip and ann/ are one student's."""
-    paths = [path for path in sorted(folder.iterdir(), key=lambda one: one.name.casefold())
-             if not CLUTTER.fullmatch(path.name) and not os.path.exists(path / RESULTS_MARK)]
-    uploads = canvas_uploads(paths)
-    namesakes = Counter(student for student, _ in {match.group("student", "user") for match in uploads.values()})
-    students: dict[str, list[Path]] = {}
-    for path in paths:
-        name = stem_of(path)
-        if match := uploads.get(name):
-            suffix = f"_{match['user']}" if namesakes[match["student"]] > 1 else ""
-            name = match["anonymous"] or match["student"] + suffix
-        students.setdefault(name, []).append(path)
-    return students
-
-
-def canvas_uploads(paths: Sequence[Path]) -> dict[str, re.Match[str]]:
-    """By stem. A folder may be an unpacked upload, but cs_101_20261_ann/ and cs_101_20262_bob/ are two students."""
-    matches = {path: match for path in paths if (match := CANVAS.fullmatch(path.name))}
-    folders = Counter(match["user"] for path, match in matches.items() if path.is_dir())
-    return {stem_of(path): match for path, match in matches.items()
-            if not path.is_dir() or match["anonymous"] or folders[match["user"]] == 1}
-
-
-def stem_of(path: Path) -> str:
-    if path.is_dir():
-        return path.name
-    return ARCHIVE.sub("", path.name) if ARCHIVE.search(path.name) else path.stem
-
-
-def uploaded(path: PurePath) -> PurePath:
-    """Without what Canvas adds to a name: its prefix, and -1, -2 or a UUID if the name was uploaded before."""
-    match = CANVAS.fullmatch(path.name)
-    return path.parent / REUPLOAD.sub("", match["file"]) if match and match["file"] else path
 
 
 def walk(path: Path) -> Iterator[Path]:
@@ -226,8 +185,12 @@ def replaced_in(submission: Submission, exercise: Exercise, origins: dict[str, P
 def files_of(submission: Submission, exercise: Exercise, origins: dict[str, PurePath]) -> dict[str, bytes]:
     """Gathers an answer and its helper files in one folder."""
     folders = list(dict.fromkeys(path.parent for path in origins.values()))
-    paths = {str(name): path for name, path in beside(submission, origins).items() if is_helper(name, exercise)}
+    paths = {str(name): path for name, path in beside(submission, origins).items()
+             if is_helper(name, exercise) and path not in origins.values()}
     files = {name: submission.files[path] for name, path in (paths | origins).items()}
+    for proper, origin in origins.items():  # an #include "ann_queue.hpp" follows that file to its proper name
+        old, new = (os.fsencode(f'#include "{name}"') for name in (uploaded(origin).name, proper))
+        files = {name: text.replace(old, new) for name, text in files.items()}
     code = b"".join(files.values())
     files = {name: text for name, text in files.items()  # a stray time.h would hide the system's header
              if not (SYSTEM_HEADERS / name).is_file() or os.fsencode(f'{name}"') in code}
@@ -243,15 +206,22 @@ def files_of(submission: Submission, exercise: Exercise, origins: dict[str, Pure
     return files
 
 
+def files_named(wanted: str, paths: Sequence[PurePath]) -> list[PurePath]:
+    """The files with exactly this name, or else those that end with a separator and this name."""
+    exact = [path for path in paths if proper_name(path) == wanted]
+    return exact or [path for path in paths if re.search(rf"[\W_]{re.escape(wanted)}$", proper_name(path))]
+
+
 def versions_of(submission: Submission, exercise: Exercise, names: Sequence[str]) -> Iterator[Version]:
     """In the exercise's language. Folders with only a part of an answer, such as src/ and include/, count as one."""
-    paths = [path for path in candidates(submission, exercise, names) if proper_name(path) in exercise.files]
-    present = {(path.parent, proper_name(path)) for path in paths}
+    usable = list(candidates(submission, exercise, names))
+    found = {path: name for name in exercise.files for path in files_named(name, usable)}
+    present = {(path.parent, name) for path, name in found.items()}
     folders: dict[PurePath | None, dict[str, list[PurePath]]] = {}
-    for path in paths:
+    for path in filter(found.__contains__, usable):
         is_complete = all((path.parent, name) in present for name in exercise.files)
         folder = path.parent if is_complete or path.parent.parent in submission.exports else None
-        folders.setdefault(folder, {}).setdefault(proper_name(path), []).append(path)
+        folders.setdefault(folder, {}).setdefault(found[path], []).append(path)
     for copies in folders.values():
         edited = [[path for path in paths if not is_untouched(exercise, name, submission.files[path])] or paths
                   for name, paths in copies.items()]
@@ -266,13 +236,17 @@ def unrecognized(submission: Submission, starters: list[Version], assigned: dict
                  names: Sequence[str]) -> list[PurePath]:
     """Other code in the languages of `starters`, which may be the answer under another name."""
     known = {name for one in itertools.chain(*assigned.values()) for name in (*one.files, *one.support)}
+    known |= {proper_name(path) for one in starters for path in one.origins.values()}
     return sorted({path for one in starters for path in candidates(submission, one.exercise, names)
                    if proper_name(path) not in known and is_helper(PurePath(proper_name(path)), one.exercise)})
 
 
 def distinct(versions: Sequence[Version]) -> list[Version]:
-    """Leaves out copies and untouched starter code, unless there is only starter code."""
+    """Leaves out copies and untouched starter code, unless there is only starter code. A test_queue.py beside a
+    complete answer in another language is not a second answer."""
     edited = [one for one in versions if not one.is_starter]
+    if any(not one.is_guessed and not one.lacks for one in edited):
+        edited = [one for one in edited if not one.is_guessed]
     kept: list[Version] = []
     for one in sorted(edited, key=lambda one: (len(one.lacks), not one.is_labeled)):
         if not any(one.code <= other.code for other in kept):

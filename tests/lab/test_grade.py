@@ -13,6 +13,7 @@ from labtest import ROOT
 
 sys.path.append(str(ROOT / "tools/exercise"))
 import commands  # noqa: E402
+import toolchain  # noqa: E402
 
 NAME = "two-answers"
 CPP, PYTHON, TYPESCRIPT = (commands.in_language(NAME, language) for language in ("c++", "python", "typescript"))
@@ -20,8 +21,9 @@ RIGHT, STARTER = PYTHON.solved()["ballots.py"], PYTHON.starter()["ballots.py"]
 WRONG = RIGHT.replace("count > nodes // 2", "count >= nodes // 2")
 
 
-def export(files):
+def export(files, passed=(), language="typescript"):
     items = {f"course-answer/{name}": text for name, text in files.items()}
+    items |= {"course-solved": json.dumps([f"exercise/{step}" for step in passed]), "course-language": language}
     return json.dumps({"format": "distributed-systems-course/1", "items": {"course-done": "[]"} | items})
 
 
@@ -43,8 +45,8 @@ class Grade(unittest.TestCase):
 
     def grade(self, *words, run=1):
         process = self.start("grade", "handed-in", *words)
-        self.output, errors = process.communicate()
-        self.assertEqual(process.returncode, 0, errors)
+        self.output, self.errors = process.communicate()
+        self.assertEqual(process.returncode, 0, self.errors)
         self.out = self.handed_in / f"grades-{run}"
         return json.loads((self.out / "grades.json").read_text())
 
@@ -153,6 +155,42 @@ class Grade(unittest.TestCase):
             "lab_1_20261_ballots.py": RIGHT, "lab_1_20262_ballots.py": WRONG})
         self.assertEqual([row["result"] for row in self.grade(NAME, "--seeds", "3")],
                          ["passed", "passed", "missing", "passed", "passed", "passed", "failed"])
+
+    def test_a_pass_in_the_page_is_not_lost_to_an_older_version(self):
+        page = json.loads((ROOT / "web/package.json").read_text())["dependencies"]
+        self.assertEqual(page["pyodide"].split(".")[0], "{}{}".format(*toolchain.PAGE_PYTHON))
+        self.assertIn(f"clang {page['@yowasp/clang'].split('.')[0]} ", toolchain.IN_PAGE["c++"])
+        raises = RIGHT.replace("    for value", "    from itertools import newer\n    for value")
+        passed, in_old_python = [f"{NAME}/0"], "not-checked" if toolchain.on_machine("python") else "failed"
+        cases = {
+            "builds not": ("not-checked", "ballots.cpp", "oops", passed),
+            "loads not": (in_old_python, "ballots.py", "def f()\n", passed),
+            "new method": ("not-checked", "ballots.ts", TYPESCRIPT.solved()["ballots.ts"] + "Map.newer();", passed),
+            "other record": ("failed", "ballots.py", raises, ["hand-out/0"]),
+            "raises": (in_old_python, "ballots.py", raises, passed),
+            "wrong": ("failed", "ballots.py", WRONG, passed),
+        }
+        for student, (_, file, text, record) in cases.items():
+            self.hand_in("", {f"{student}.json": export({f"{NAME}/{file}": text}, record)})
+        rows = {row["student"]: row for row in self.grade(NAME, "--seeds", "3")}
+        self.assertEqual([row["result"] for row in rows.values()], [case[0] for case in cases.values()])
+        self.assertRegex(rows["builds not"]["cause"], r"oops.*may have changed.*clang \d+.*\+\+ \d+.*import the export")
+        self.assertEqual(self.errors.count("warning: the book's editor has"), 1)
+        noted = [name for name, row in rows.items() if "may not load here" in (self.out / row["report"]).read_text()]
+        self.assertEqual(noted, ["loads not"] if toolchain.on_machine("python") else [])
+        total = rows["wrong"]["tests_total"]
+        self.assertGreater(total, 0)
+        self.assertEqual([(rows[name]["tests_passed"], rows[name]["tests_total"]) for name in ("raises", "builds not")],
+                         [(0, total), (None, None)])
+
+    def test_any_language_of_an_export_may_pass(self):
+        edited = {f"{NAME}/ballots.ts": TYPESCRIPT.starter()["ballots.ts"] + "// hm"}
+        self.hand_in("", {
+            "ann.json": export(edited | {f"{NAME}/ballots.py": RIGHT}),
+            "bob.json": export(edited | {f"{NAME}/ballots.py": WRONG}),
+            "cy.json": export(edited | {f"{NAME}/ballots.cpp": "oops"}, [f"{NAME}/0"])})
+        self.assertEqual([(row["result"], row["language"]) for row in self.grade(NAME, "--seeds", "3")],
+                         [("passed", "python"), ("failed", "typescript"), ("not-checked", "c++")])
 
     def test_a_deadline_is_no_verdict_and_a_second_run_keeps_the_first(self):
         self.hand_in("ann", {"ballots.py": "import time\ntime.sleep(600)\n"})

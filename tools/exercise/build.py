@@ -58,6 +58,7 @@ class Tests:
     unfinished: str = ""  # the test that was running when the program ended
     story: str = ""  # of that test
     before_checkpoint: bool = False  # a test of a suite CheckpointStepN failed
+    total: int = 0  # including those that did not run after a crash
 
     @property
     def good(self) -> bool:
@@ -219,6 +220,7 @@ def run_tests(command: list[str]) -> Tests:
     passed = len(re.findall(r"\[       OK \]", done.stdout))
     tests = Tests(passed, failed, first=first_failure(done.stdout), errors=done.stderr)
     tests.first_name = "".join(re.findall(r"\[  FAILED  \] (\w+\.\w+) \(", done.stdout)[:1])
+    tests.total = int("".join(re.findall(r"\[==========\] Running (\d+) test", done.stdout)[:1]) or 0)
     tests.before_checkpoint = "[  FAILED  ] CheckpointStep" in done.stdout
     if done.returncode != (1 if failed else 0):
         tests.crashed = cause_of_exit(done.returncode, done.stderr)

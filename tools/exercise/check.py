@@ -22,6 +22,7 @@ import mistakes
 import progress
 import runs
 import sources
+import toolchain
 from answers import Answer
 from exercises import Exercise
 from stages import ROOT
@@ -72,6 +73,20 @@ class Results:
         """Why the tests or the simulator ended early."""
         return next((one.crashed for one in (self.tests, self.verdict) if one and one.crashed), "")
 
+    def exception(self) -> str:
+        """The exception that stopped a Python or TypeScript answer. Empty if the answer also gave a wrong result."""
+        if self.tests and self.tests.failed:
+            return ""
+        if self.verdict and self.verdict.broken() == ["error"]:  # the node API reports a handler's exception as this
+            return str(first_run(self.verdict)["what"])
+        if in_problem := re.search(r"in your Problem \(\w+\): (.*)", self.error()):
+            return in_problem[1]
+        return crashes.exception_in(crashes.fatal_stack(self.errors()))
+
+    def errors(self) -> str:
+        """The standard error of the tests or the simulator, if they ended early."""
+        return next((one.errors for one in (self.tests, self.verdict) if one and one.crashed), "")
+
     def tell_places(self, stack: str, answer: Answer) -> None:
         """Prints the reader's lines in `stack`, and remembers the innermost."""
         if frames := crashes.frames_in(stack, answer.folder, answer.exercise.support):
@@ -99,6 +114,8 @@ def check(exercise: Exercise, seeds: range | None = None, results: Results | Non
         commands.remember_check(exercise, status == 0)
     else:
         print(f"\n{NOT_RECORDED}")
+    if exercise.language == "python" and crashes.failed_to_load(results.errors(), exercise.support):
+        print_note(toolchain.load_error_note())
     if status == NOT_KEPT and not results.obstacle:
         mistakes.tell_shared_state(answer)
         print(f"\nTo step through your code in a debugger:\n  {debug_line(exercise, results, seeds or extra_seeds)}")
@@ -107,6 +124,11 @@ def check(exercise: Exercise, seeds: range | None = None, results: Results | Non
     warning = f", with a warning: it breaks {results.warning}" if results.warning else ""
     print(f"\nPASSED{warning}" if status == 0 else "\nFAILED")
     return status
+
+
+def print_note(note: str) -> None:
+    if note:
+        print(f"\n{note}")
 
 
 def debug_line(exercise: Exercise, results: Results, unusual_seeds: range | None) -> str:
@@ -131,11 +153,12 @@ def check_as_json(exercise: Exercise, seeds: range | None, extra_seeds: range | 
         "result": RESULTS[status],
         "cause": results.cause(commands.MINE / exercise.name) or None,
         "warning": results.warning or None,
-        "tests": tests and {"passed": tests.passed, "failed": tests.failed},
+        "tests": tests and {"passed": tests.passed, "failed": tests.failed, "total": tests.total},
         "seeds": verdict.seeds if verdict and not verdict.crashed else 0,
         "promises": verdict and {"kept": verdict.kept(), "broken": verdict.broken()},
         "failure": failure and {"seed": int(failure["seed"]), "check": failure["checker"], "what": failure["what"]},
         "error": results.error() or None,
+        "exception": results.exception() or None,
         "report": report.getvalue(),
     }))
     return status
@@ -155,6 +178,7 @@ def prepare(answer: Answer, results: Results) -> int:
     if error := built.error:
         results.obstacle = re.sub(r"^.*required from.*\n", "", error)  # the compiler's error follows that line
         print(f"It does not build:\n\n{error}")
+        print_note(toolchain.missing_header_note(error))
         return mine.DOES_NOT_BUILD
     built.print_warnings(sys.stdout)
     mistakes.warn_of_plain_node(answer, sys.stdout)

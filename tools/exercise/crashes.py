@@ -103,12 +103,26 @@ def cause(errors: str) -> str:
         return (errors.strip().splitlines() or ["it printed no error"])[-1]
     if host[1].startswith("could not run for "):  # see lib/child/process.cpp
         raise limits.NoVerdict(f"the answer {host[1].splitlines()[0]}")
-    _, *stacks = re.split(STACK, errors[: host.start()])
-    thrown = exception_in(stacks[-1]) if stacks else ""
-    if thrown and host[1].startswith("exited with status"):
+    has_stack = re.search(STACK, errors[: host.start()])
+    if thrown := exception_in(fatal_stack(errors)):
         return "\n  ".join([thrown, *(advice for sign, advice in ADVICE.items() if sign in thrown)])
-    lines = [f"it {host[1]}".split("\n")[0]] if stacks else f"it {host[1]}".split("\n")
+    lines = [f"it {host[1]}".split("\n")[0]] if has_stack else f"it {host[1]}".split("\n")
     return "\n".join(line[:400] for line in lines)
+
+
+def fatal_stack(errors: str) -> str:
+    """The stack of the uncaught exception that ended a Python or TypeScript answer. Empty after any other end."""
+    host = re.search(HOST_ERROR, errors)
+    if not host or not host[1].startswith("exited with status"):
+        return ""
+    _, *stacks = re.split(STACK, errors[: host.start()])
+    return stacks[-1] if stacks else ""
+
+
+def failed_to_load(errors: str, support: Collection[str]) -> bool:
+    """Whether an exception ended a Python answer before a function of the `support` files began to serve inputs."""
+    stack = fatal_stack(errors)
+    return bool(stack) and not set(re.findall(r'([\w.]+)", line \d+, in \w', stack)).intersection(support)
 
 
 def exception_in(stack: str) -> str:

@@ -25,6 +25,7 @@ import progress
 import sources
 import students
 import submissions
+import toolchain
 from answers import Answer
 from check import listed
 from exercises import Exercise, read_exercises
@@ -54,6 +55,8 @@ class Row:
     seeds: int | None = None
     source: str = ""  # the student's files that were checked
     report: str = ""  # relative to the folder of results
+    tests_passed: int | None = None  # None if no unit test ran
+    tests_total: int | None = None
 
 
 def grade(folder: Path, exercises: Sequence[Exercise], options: Options, out: Path | None) -> int:
@@ -68,6 +71,7 @@ def grade(folder: Path, exercises: Sequence[Exercise], options: Options, out: Pa
     print("This runs the students' code with your permissions. There is no sandbox.", file=sys.stderr)
     if error := build.build([], [f"exercises/exercise_{one.harness}" for one in exercises]).error:
         raise Broken(f"the checker does not build, so nothing was graded:\n\n{error}")
+    warn_of_versions(exercises)
     for ending in (signal.SIGTERM, signal.SIGHUP):  # so that the running check is stopped too
         signal.signal(ending, lambda number, _: sys.exit(128 + number))
     out = new_folder(folder, out)
@@ -87,6 +91,14 @@ def grade(folder: Path, exercises: Sequence[Exercise], options: Options, out: Pa
         print("warning: --seeds replaced the usual runs, so a wrong answer may have passed. --extra-seeds keeps them.")
     print(f"Results: {out}/grades.csv and grades.json, with the full reports in reports/")
     return 0
+
+
+def warn_of_versions(exercises: Sequence[Exercise]) -> None:
+    if difference := toolchain.difference(language for language in toolchain.NEWER_HERE
+                                          if any(language in one.languages for one in exercises)):
+        print(commands.filled(f"warning: {difference}. Code that passed there may fail here. An export then gets "
+                              "not-checked, but loose files have no record of a pass, so read the cause of each "
+                              "exception and build error (see src/teachers.md)."), file=sys.stderr)
 
 
 def at_step(exercise: Exercise, step: int | None) -> Exercise:
@@ -125,15 +137,12 @@ def rows_of(student: str, paths: list[Path], assigned: dict[str, list[Exercise]]
         elif is_untouched and (others := submissions.unrecognized(submission, versions, assigned, names)):
             cause = f"the starter code is unchanged in {versions[0].source}; if the answer is in {listed(others)}"
             yield replace(row, result="ambiguous", cause=f"{cause}, rename it and grade again"), ""
-        elif rivals or (len(versions) > 1 and not is_untouched):
+        elif rivals or (len(versions) > 1 and not is_untouched and not submissions.are_translations(versions)):
             yield ambiguous(row, versions, rivals, place)
         elif versions[0].lacks:
             yield replace(row, result="missing", cause=incomplete(versions[0])), ""
         else:
-            try:
-                row, report = checked(row, versions[0], place / name, options)
-            except OSError as error:
-                row, report = replace(row, result="not-checked", cause=str(error)), ""
+            row, report = best_of(row, submission, versions[:1] if is_untouched else versions, place, options)
             replaced = listed(versions[0].replaced)
             replaced = replaced and f"replaced with the course's own version: {replaced}"
             archives = listed(list(submission.archives) if is_untouched else packed)  # the folder may be older
@@ -176,10 +185,31 @@ def ambiguous(row: Row, versions: list[Version], rivals: list[str], place: Path)
     return replace(row, result="ambiguous", cause=cause), report
 
 
-def checked(row: Row, version: Version, folder: Path, options: Options) -> tuple[Row, str]:
-    """Checks a copy in `folder`, with the course's own support files."""
+def best_of(row: Row, submission: Submission, versions: list[Version], place: Path,
+            options: Options) -> tuple[Row, str]:
+    """Checks each language, the chosen language first, until one passes. Without a pass, a language that got no
+    verdict decides the row, because that may be the language in which the student passed."""
+    outcomes: list[tuple[Row, str]] = []
+    for version in sorted(versions, key=lambda one: not one.export or one.export.language != one.exercise.language):
+        folder = place / (version.exercise.language if len(versions) > 1 else "") / row.exercise
+        has_passed = submission.passed_in_page(version.exercise) and not version.is_starter
+        started = replace(row, language=version.exercise.language, source=version.source)
+        try:
+            outcomes.append(checked(started, version, folder, options, has_passed))
+        except OSError as error:
+            outcomes.append((replace(started, result="not-checked", cause=str(error)), ""))
+        if outcomes[-1][0].result == "passed":
+            return outcomes[-1]
+    (best, report), *others = sorted(outcomes, key=lambda one: one[0].result in ("failed", "build-error"))
+    for other, its_report in others:
+        best = replace(best, cause=f"{best.cause}; in {other.language}: {other.result}")
+        report += f"\nIn {other.language}:\n{its_report or other.cause}"
+    return best, report
+
+
+def checked(row: Row, version: Version, folder: Path, options: Options, has_passed: bool) -> tuple[Row, str]:
+    """Checks a copy in `folder`, with the course's own support files. `has_passed` is the page's record."""
     exercise = version.exercise
-    row = replace(row, language=exercise.language, source=version.source)
     answer = Answer(exercise, folder)
     if answer.is_compiled and build.is_prebuilt():
         return replace(row, result="not-checked", cause=build.NEEDS_COMPILER.partition("\n")[0]), ""
@@ -206,7 +236,13 @@ def checked(row: Row, version: Version, folder: Path, options: Options) -> tuple
     report = verdict["report"]
     for for_students in (commands.filled(exercise.done), check.NOT_RECORDED):
         report = report.replace(f"\n{for_students}\n", "")
-    return replace(row, result=verdict["result"], cause=cause, seeds=verdict["seeds"]), report
+    if verdict["tests"] and verdict["tests"]["total"]:
+        row = replace(row, tests_passed=verdict["tests"]["passed"], tests_total=verdict["tests"]["total"])
+    result = verdict["result"]
+    if has_passed and toolchain.may_explain(exercise.language, result, verdict["exception"]):
+        result, cause = "not-checked", f"{cause}; {toolchain.advice(exercise.language)}"
+        report = report.removesuffix("FAILED\n") + commands.filled(f"{result}: {cause}") + "\n\nNO VERDICT\n"
+    return replace(row, result=result, cause=cause, seeds=verdict["seeds"]), report
 
 
 def check_command(answer: Answer, options: Options) -> list[str]:

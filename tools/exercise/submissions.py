@@ -10,7 +10,7 @@ from dataclasses import dataclass, field
 from pathlib import Path, PurePath
 
 from exercises import Exercise
-from stages import CPP, ROOT, folder_of
+from stages import CPP, ROOT, SHORT_NAMES, folder_of
 from students import ARCHIVE, CLUTTER, RESULTS_MARK, stem_of, uploaded
 
 EXPORT_FORMAT = "distributed-systems-course/1"  # see theme/work.js
@@ -27,12 +27,26 @@ class Unreadable(Exception):
     """Why none of a student's files can be used."""
 
 
+@dataclass(frozen=True)
+class Export:
+    """A file from "Export my work"."""
+
+    answers: dict[str, bytes]  # by EXERCISE/FILE
+    language: str  # that the student had chosen; empty if the student never chose
+    passed: list[tuple[str, int]]  # each exercise and step that passed in the page, with this code or earlier code
+
+
 @dataclass
 class Submission:
     files: dict[PurePath, bytes] = field(default_factory=dict)  # an export counts as a folder: EXPORT/EXERCISE/FILE
-    exports: list[PurePath] = field(default_factory=list)
+    exports: dict[PurePath, Export] = field(default_factory=dict)
     others: list[PurePath] = field(default_factory=list)  # everything that is neither code nor an export
     archives: dict[PurePath, bool] = field(default_factory=dict)  # whether each has been unpacked beside itself
+
+    def passed_in_page(self, exercise: Exercise) -> bool:
+        """A later step counts too, because its check includes the earlier steps."""
+        return any(name == exercise.name and step >= exercise.step
+                   for export in self.exports.values() for name, step in export.passed)
 
 
 @dataclass(frozen=True)
@@ -44,6 +58,7 @@ class Version:
     files: dict[str, bytes]  # with the student's helper files
     is_labeled: bool  # its path names the exercise
     replaced: list[PurePath]  # the student's edited copies of the course's files, which are not used
+    export: Export | None  # that it comes from
 
     @property
     def source(self) -> str:
@@ -110,9 +125,9 @@ def read(paths: Sequence[Path]) -> Submission:
             raise Unreadable(f"more than {MAX_FILES:,} files, or more than {MAX_MB} MB of code and JSON")
         if is_wanted and suffix in SOURCES:
             submission.files[name] = file.read_bytes()
-        elif is_wanted and (answers := answers_in(file.read_bytes())) is not None:
-            submission.exports.append(name)
-            submission.files |= {name / key: text for key, text in answers.items()}
+        elif is_wanted and (export := export_in(file.read_bytes())):
+            submission.exports[name] = export
+            submission.files |= {name / key: text for key, text in export.answers.items()}
         else:
             submission.others.append(PurePath(f"{name} (a link, not followed)") if is_link else name)
             if ARCHIVE.search(file.name) and not is_link:
@@ -120,13 +135,17 @@ def read(paths: Sequence[Path]) -> Submission:
     return submission
 
 
-def answers_in(export: bytes) -> dict[str, bytes] | None:
-    """By EXERCISE/FILE. None unless "Export my work" wrote this."""
+def export_in(content: bytes) -> Export | None:
+    """None unless "Export my work" wrote this."""
     try:
-        work = json.loads(export)
-        answers = {match[1]: text.encode(errors="replace") for key, text in work["items"].items()
+        work = json.loads(content)
+        items = work["items"]
+        answers = {match[1]: text.encode(errors="replace") for key, text in items.items()
                    if (match := re.fullmatch(r"course-answer/([\w-]+/\w+\.\w+)", key))}
-        return answers if work["format"] == EXPORT_FORMAT else None
+        language = str(items.get("course-language", ""))
+        passed = re.findall(r'"exercise/([\w-]+)/(\d{1,9})"', str(items.get("course-solved")))  # see theme/progress.js
+        export = Export(answers, SHORT_NAMES.get(language, language), [(name, int(step)) for name, step in passed])
+        return export if work["format"] == EXPORT_FORMAT else None
     except (ValueError, LookupError, TypeError, AttributeError, RecursionError):
         return None
 
@@ -229,7 +248,7 @@ def versions_of(submission: Submission, exercise: Exercise, names: Sequence[str]
             origins = dict(zip(copies, chosen, strict=True))
             is_labeled = any(labels_of(path.parent, names) for path in chosen)
             yield Version(exercise, origins, files_of(submission, exercise, origins), is_labeled,
-                          replaced_in(submission, exercise, origins))
+                          replaced_in(submission, exercise, origins), submission.exports.get(chosen[0].parent.parent))
 
 
 def unrecognized(submission: Submission, starters: list[Version], assigned: dict[str, list[Exercise]],
@@ -248,10 +267,15 @@ def distinct(versions: Sequence[Version]) -> list[Version]:
     if any(not one.is_guessed and not one.lacks for one in edited):
         edited = [one for one in edited if not one.is_guessed]
     kept: list[Version] = []
-    for one in sorted(edited, key=lambda one: (len(one.lacks), not one.is_labeled)):
+    for one in sorted(edited, key=lambda one: (len(one.lacks), not one.export, not one.is_labeled)):
         if not any(one.code <= other.code for other in kept):
             kept.append(one)
     return (kept or list(versions))[:MAX_VERSIONS]
+
+
+def are_translations(versions: Sequence[Version]) -> bool:
+    """Whether these are the page's editors in different languages, from which a student cannot remove one."""
+    return all(one.export for one in versions) and len({one.exercise.language for one in versions}) == len(versions)
 
 
 def answers_of(submission: Submission, assigned: dict[str, list[Exercise]],

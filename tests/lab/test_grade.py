@@ -3,6 +3,7 @@
 import csv
 import json
 import re
+import shutil
 import subprocess
 import sys
 import tempfile
@@ -12,6 +13,7 @@ from pathlib import Path
 from labtest import ROOT
 
 sys.path.append(str(ROOT / "tools/exercise"))
+import build  # noqa: E402
 import commands  # noqa: E402
 import toolchain  # noqa: E402
 
@@ -191,6 +193,28 @@ class Grade(unittest.TestCase):
             "cy.json": export(edited | {f"{NAME}/ballots.cpp": "oops"}, [f"{NAME}/0"])})
         self.assertEqual([(row["result"], row["language"]) for row in self.grade(NAME, "--seeds", "3")],
                          [("passed", "python"), ("failed", "typescript"), ("not-checked", "c++")])
+
+    def test_a_teachers_own_problem_needs_only_the_documented_declaration(self):
+        self.assertEqual(build.build([], ["exercises/exercise_workloads"]).error, "")
+        course, problem = self.folder / "course", self.folder / "course/workloads/custom/tickets"
+        for part in ("tools/exercise", "exercises/harness/workloads", "lib/node"):  # a prebuilt course with no pages
+            shutil.copytree(ROOT / part, course / part)
+        commands.write_files({"PREBUILT": ""}, course / "build/release")
+        (course / "build/release/exercises").symlink_to(ROOT / "build/release/exercises")
+        commands.write_files({"workload.toml": 'about = ""'}, problem.parent)
+        wrong = (ROOT / "workloads/custom/node.py").read_text()
+        declaration = re.search(r"(?s)```toml\n(.*?)```", (ROOT / "src/teachers.md").read_text())[1]
+        given = wrong.replace("run(MyNode,", "give({},").replace(", run", ", give")
+        commands.write_files({"exercise.toml": declaration, "given.py": given, "node.py": "# yours\n"}, problem)
+        wrong = wrong.replace("if operation.reply.text in seen", "if False")  # its own Problem must not count
+        right = wrong.replace("self.count = 0", 'self.count = self.load("count", int, 0)')
+        right = right.replace("self.count += 1", 'self.count += 1; self.save("count", self.count)')
+        shared = "from given import Take, Ticket\n\n\nclass MyNode"
+        self.hand_in("", {f"{student}/node.py": re.sub(r"(?s)@dataclass.*class MyNode", shared, text)
+                          for student, text in (("ann", right), ("bob", wrong))})
+        done = subprocess.run([course / "tools/exercise/exercise", "grade", self.handed_in, "tickets", "--seeds", "20"],
+                              capture_output=True, text=True, check=False)
+        self.assertRegex(done.stdout, r"ann +tickets +passed\n.*bob +tickets +failed .*handed out twice", done.stderr)
 
     def test_a_deadline_is_no_verdict_and_a_second_run_keeps_the_first(self):
         self.hand_in("ann", {"ballots.py": "import time\ntime.sleep(600)\n"})

@@ -274,9 +274,14 @@ def first_failure(words: str) -> str:
     return "\n".join([*story, *([""] if story else []), *place, *failure[2].splitlines()])
 
 
+def promise_flags(count: int) -> list[str]:
+    """An exercise that lists no promises is checked for all of them."""
+    return ["--promises", str(count)] if count else []
+
+
 def simulate(simulator: list[str], promises: int, first: int, last: int, *flags: str) -> Verdict:
     """Raises NoVerdict."""
-    asked = ["--promises", str(promises), "sim", "--seeds", f"{first}..{last}", "--json", *flags]
+    asked = [*promise_flags(promises), "sim", "--seeds", f"{first}..{last}", "--json", *flags]
     done = limits.run(simulator + asked)
     verdict = Verdict(seeds=last - first + 1, errors=done.stderr)
     for line in done.stdout.splitlines():
@@ -316,7 +321,7 @@ def faults_of(simulator: list[str]) -> Faults:
 
 
 def replay_command(simulator: list[str], promises: int, seed: int) -> list[str]:
-    return [*simulator, "--promises", str(promises), "replay", "--seed", str(seed)]
+    return [*simulator, *promise_flags(promises), "replay", "--seed", str(seed)]
 
 
 def transcript(replay: list[str]) -> list[str]:

@@ -392,7 +392,8 @@ def explain_first(verdict: build.Verdict, answer: Answer, results: Results) -> N
             print(line)
         results.tell_places(stack, answer)
     elif "\nread: " not in explanation or exercise.is_on_request:  # a rule cites only the required steps
-        print(f'read: src/{exercise.page}, "{exercise.title_of_page}"')
+        if title := exercise.title_of_page:
+            print(f'read: src/{exercise.page}, "{title}"')
     if not exercise.node:  # a core is checked for this
         tell_suspects(answer)
     print("\nTo see it again (without --explain: every message of the original run):\n"

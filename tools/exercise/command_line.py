@@ -187,12 +187,14 @@ def start(exercise: Exercise, over: bool) -> int:
     return status
 
 
-def start_next(names: list[str], language: str | None) -> int:
-    exercise = commands.next_exercise(names, language, commands.MINE)
+def start_next(exercises: dict[str, Exercise], language: str | None) -> int:
+    dropped = [name for name, one in exercises.items() if not one.is_in_book]
+    exercise = commands.next_exercise(list(exercises), language, commands.MINE, dropped)
     if exercise is None:
         print("You have solved every exercise. To design a protocol of your own: ./lab new NAME")
         return 0
-    print(f"Next:  {exercise.title} ({exercise.level}, {exercise.minutes} minutes)")
+    effort = f" ({exercise.level}, {exercise.minutes} minutes)" if exercise.level and exercise.minutes else ""
+    print(f"Next:  {exercise.title}{effort}")
     place = commands.MINE / exercise.name
     if not place.exists():
         return start(exercise, False)
@@ -221,7 +223,7 @@ def run(words: list[str]) -> int:
             commands.show_list(exercises)
             return 0
         case "next":
-            return start_next(list(exercises), flags.language)
+            return start_next(exercises, flags.language)
         case "start" | "reset":
             return start(chosen(flags), flags.what == "reset")
         case "check":

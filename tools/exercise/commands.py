@@ -5,6 +5,7 @@ import os
 import re
 import sys
 import textwrap
+from collections.abc import Collection
 from pathlib import Path
 
 import diffs
@@ -22,7 +23,8 @@ STEP = ".step"  # holds the number of the step that the reader is on
 
 def show_list(exercises: dict[str, Exercise], mine: Path = MINE) -> None:
     for exercise in exercises.values():
-        print(f"{exercise.name:14} {exercise.level:9} {exercise.minutes:3} minutes  "
+        minutes = f"{exercise.minutes} minutes" if exercise.minutes else ""
+        print(f"{exercise.name:14} {exercise.level:9} {minutes:>11}  "
               f"{exercise.title}  {how_far(mine / exercise.name)}".rstrip())
     print("\nTo start one: ./lab exercise start NAME, or ./lab exercise next")
     for language in stages.LANGUAGES[1:]:
@@ -118,31 +120,34 @@ def step_flag(exercise: Exercise) -> str:
     return f" --step {exercise.step}" if exercise.step else ""
 
 
-def in_language(name: str, language: str) -> Exercise:
-    """Raises Broken if it is not available in that language."""
+def in_language(name: str, language: str | None) -> Exercise:
+    """By default in its first language. Raises Broken if it is not available in that language."""
     if exercise := read_exercise(stages.folder_of(name), language):
         return exercise
-    raise stages.Broken(f"{name} is not available in {language}. These are: {', '.join(read_exercises(language))}")
+    flags = " or ".join(f"--in {one}" for one in in_language(name, None).languages)
+    raise stages.Broken(f"{name} is not available in {language}. Use {flags}.")
 
 
 def begun(name: str, mine: Path = MINE) -> Exercise:
-    """In the language in which it was started, by the files that are there; else in C++."""
+    """In the language in which it was started, by the files that are there; else in its first language."""
     folder = stages.folder_of(name)
     versions = filter(None, (read_exercise(folder, language) for language in reversed(stages.LANGUAGES)))
     there = [one for one in versions if (mine / name / one.files[0]).exists()]
     complete = [one for one in there if all((mine / name / file).exists() for file in one.support)]
-    return (complete or there or [in_language(name, stages.CPP)])[0]
+    return (complete or there or [in_language(name, None)])[0]
 
 
 def show_start(exercise: Exercise, place: Path) -> None:
     """What is to be done is told by the book alone."""
     show_step(exercise)
-    print(f"Yours: {shown(place)}/  ({exercise.where})")
-    print(f'Task:  in the book, on the page "{exercise.title_of_page}"')
+    print(f"Yours: {shown(place)}/  ({exercise.where or exercise.files[0]})")
+    if title := exercise.title_of_page:
+        print(f'Task:  in the book, on the page "{title}"')
     if exercise.test:
         print(f"Tests: {shown(exercise.test)}, the same for every language")
     print(f"Check: ./lab exercise check {exercise.name}")
-    print(f"Stuck: ./lab exercise hint {exercise.name}")
+    if exercise.hints:
+        print(f"Stuck: ./lab exercise hint {exercise.name}")
 
 
 def start(exercise: Exercise, mine: Path = MINE) -> int:
@@ -163,20 +168,22 @@ def last_change(place: Path) -> int:
     return max(path.lstat().st_mtime_ns for path in (place, *place.iterdir()))
 
 
-def next_exercise(names: list[str], language: str | None, mine: Path = MINE) -> Exercise | None:
+def next_exercise(names: list[str], language: str | None, mine: Path = MINE,
+                  dropped: Collection[str] = ()) -> Exercise | None:
     """The first unsolved exercise after the one that the reader worked on last, by default in that one's language.
-    `names` are in the order of the book. After its end come the exercises that were skipped."""
+    `names` are in the order of the book. After its end come the exercises that were skipped, and then those
+    whose pages a teacher has `dropped`."""
     if started := [name for name in names if (mine / name).is_dir()]:
         latest = max(reversed(started), key=lambda name: last_change(mine / name))
         if not (mine / latest / SOLVED).exists():
             print(f"note: {latest} is not solved yet. To continue it: ./lab exercise check {latest}\n")
         language = language or begun(latest, mine).language
         after = names.index(latest) + 1
-        names = names[after:] + names[:after]
+        names = sorted(names[after:] + names[:after], key=lambda name: name in dropped)
     name = next((name for name in names if not (mine / name / SOLVED).exists()), None)
     if name is None:
         return None
-    return at_step(begun(name, mine), None, mine) if name in started else in_language(name, language or stages.CPP)
+    return at_step(begun(name, mine), None, mine) if name in started else in_language(name, language)
 
 
 def reset(exercise: Exercise, mine: Path = MINE) -> int:
@@ -197,7 +204,9 @@ def free_name(place: Path) -> Path:
 
 
 def hint(exercise: Exercise, number: int) -> int:
-    """`number` counts from 1."""
+    """`number` counts from 1. Raises Broken."""
+    if number > len(exercise.hints):
+        raise stages.Broken(f"{exercise.name} has {f'no hint {number}' if exercise.hints else 'no hints'}.")
     show_step(exercise)
     print(filled(exercise.hints[number - 1]))
     if number < len(exercise.hints):
@@ -207,6 +216,8 @@ def hint(exercise: Exercise, number: int) -> int:
 
 def solution(exercise: Exercise) -> int:
     """As a difference from where one begins: what had to be written, and nothing else."""
+    if exercise.starter() == exercise.solved():
+        raise stages.Broken(f"{exercise.name} has no solution to show.")
     folder = f"my/{exercise.name}"
     print(diffs.between(exercise.starter(), exercise.solved(), folder), end="")
     return 0

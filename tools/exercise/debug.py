@@ -106,7 +106,7 @@ def run_of(answer: Answer, seed: int) -> Run:
 
 
 def shrunk_run_of(answer: Answer, seed: int) -> Run:
-    promises = ["--promises", str(len(answer.exercise.solution.keeps))]
+    promises = build.promise_flags(len(answer.exercise.solution.keeps))
     shrunk = output_of([*answer.simulator(), *promises, "plan", "--seed", str(seed), "--shrink"])
     plan = re.search(r"(?s)sim-plan .*", shrunk)
     if not plan:  # the failure does not repeat

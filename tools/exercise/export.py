@@ -6,7 +6,7 @@ import runs
 import shared_state
 import sources
 import waiting
-from exercises import Exercise, read_exercises, sandbox, stages_of_workload
+from exercises import SANDBOX, Exercise, read_exercises, sandbox, stages_of_workload
 from stages import LANGUAGES, ROOT, Table
 from workloads import read_workloads
 
@@ -14,7 +14,7 @@ from workloads import read_workloads
 def export() -> list[Table]:
     exercises = {language: read_exercises(language) for language in LANGUAGES}
     versions = {
-        language: exercises[language] | {f"sandbox-{name}": sandbox(name, language) for name in read_workloads()}
+        language: exercises[language] | {SANDBOX + name: sandbox(name, language) for name in read_workloads()}
         for language in LANGUAGES
     }
     return [
@@ -29,14 +29,13 @@ def export() -> list[Table]:
             "stages": stages_for_playgrounds(exercise, exercises["typescript"]),
             "languages": {language: version_of(versions[language][name]) for language in exercise.languages},
         }
-        for name, exercise in versions[LANGUAGES[0]].items()
+        for name, exercise in (read_exercises() | versions[LANGUAGES[0]]).items()
     ]
 
 
 def stages_for_playgrounds(exercise: Exercise, in_typescript: dict[str, Exercise]) -> Table:
     """A workload's stages run from their TypeScript. They are listed with its sandbox."""
-    is_sandbox = exercise.is_workload and not exercise.hints
-    stages = stages_of_workload(exercise.system, in_typescript) if is_sandbox else {}
+    stages = stages_of_workload(exercise.system, in_typescript) if exercise.is_sandbox else {}
     return {name: stage.files for name, stage in stages.items()}
 
 

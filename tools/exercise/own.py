@@ -148,7 +148,7 @@ def simulate(what: str, workload: str, words: list[str]) -> int:
     built.print_warnings(sys.stderr)
     mistakes.warn_of_plain_node(answer, sys.stderr)
     keeps = answer.exercise.solution.keeps
-    prefix = ["--stage", flags.stage] if flags.stage else ["--promises", str(len(keeps))] if keeps else []
+    prefix = ["--stage", flags.stage] if flags.stage else build.promise_flags(len(keeps))
     return run([*answer.simulator(), *prefix, *rest], answer)
 
 

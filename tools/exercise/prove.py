@@ -16,7 +16,7 @@ import commands
 import limits
 import runs
 from answers import Answer
-from exercises import Exercise, Variant, read_exercises
+from exercises import OPTIONAL, Exercise, Variant, read_exercises
 from stages import CPP, LANGUAGES, ROOT, Broken, Stage
 
 FOLDER = ROOT / ".lab" / "exercise"
@@ -24,6 +24,7 @@ PROCESS_SEEDS = 20
 UNSWEPT_SEEDS = 10
 SWEPT_SHARE = 0.15
 SCREEN_LINES = 40
+LEVELS = ("easy", "moderate", "hard")
 SLICES = {"1/1": LANGUAGES} | {f"{n}/{len(LANGUAGES)}": (language,) for n, language in enumerate(LANGUAGES, start=1)}
 
 
@@ -41,8 +42,10 @@ def prove(seeds: int, names: Sequence[str] = (), languages: Sequence[str] = LANG
     claims = (short_claims_of if short else claims_of)(seeds, names, languages)
     chosen = [claim for claim in claims if not topics or claim.exercise.system in topics]
     in_python = {claim.exercise.name: claim.exercise for claim in chosen if claim.exercise.language == "python"}
+    declared = dict.fromkeys(f"{claim.exercise.name}: {rule}" for claim in chosen if "_starter" in claim.name
+                             for rule in broken_rules(claim.exercise))
     count = 0
-    for problem in chain(*map(missing_in_python, in_python.values()), problems_of(iter(chosen))):
+    for problem in chain(declared, *map(missing_in_python, in_python.values()), problems_of(iter(chosen))):
         print(f"problem: {problem}", flush=True)
         count += 1
     print(f"problems: {count}" if count else "every stage and answer behaves as declared")
@@ -57,6 +60,36 @@ def sample_of(names: list[str], size: int, commit: str) -> list[str]:
     """Neighbors in the book, because they share the harnesses that take most of the time to compile."""
     first = random.Random(commit).randrange(len(names))
     return (names[first:] + names[:first])[:size]
+
+
+def broken_rules(exercise: Exercise) -> list[str]:
+    """What the course asks of its own exercises. A teacher's problem can be checked and graded without any of it."""
+    variants = exercise.wrong + exercise.correct
+    rules = {
+        f"level must be one of {', '.join(LEVELS)}": exercise.level in LEVELS,
+        "there must be three hints": len(exercise.hints) == 3,
+        "it must be available in C++": CPP in exercise.languages,
+        "its page must be in the book": exercise.is_in_book,
+        "it needs `where`, `lines`, `minutes` and `done`":
+            bool(exercise.where and exercise.lines and exercise.minutes) and exercise.done != OPTIONAL["done"],
+        "an answer must be in one of the exercise's languages":
+            all(one.language in exercise.languages for one in variants),
+        "an investigation must be a workload's exercise": exercise.is_workload or not exercise.is_investigation,
+        "an answer must have edits or a stage": all(one.edits or one.stage for one in variants),
+        "a wrong answer must break a promise or fail the unit tests":
+            all(one.breaks or not one.passes_unit_tests for one in exercise.wrong),
+    }
+    if not exercise.step:  # steps are told apart by their tests, not by a promise
+        rules |= {
+            "the solution must have markers with the exercise's name, or `from` must name another stage":
+                exercise.start.files != exercise.solution.files,
+            "there must be at least two wrong answers": len(exercise.wrong) >= 2,
+            "there must be a wrong answer that passes the unit tests":
+                any(one.passes_unit_tests for one in exercise.wrong),
+            "the starter must break a promise that the solution keeps":
+                exercise.breaks not in exercise.start.keeps and exercise.breaks in exercise.solution.keeps,
+        }
+    return [rule for rule, holds in rules.items() if not holds]
 
 
 def missing_in_python(exercise: Exercise) -> Iterator[str]:

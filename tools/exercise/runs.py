@@ -36,7 +36,7 @@ def runs_of(exercise: Exercise, tests_pass: bool = True) -> list[Batch]:
     """The batches in the order in which they run. After a failed unit test, a check only looks briefly for a run that
     shows the mistake."""
     ordinary = range(exercise.seeds) if tests_pass else sample_of(exercise)
-    has_sweep = exercise.is_workload and bool(exercise.hints)  # a sandbox has no hints
+    has_sweep = exercise.is_workload and not exercise.is_sandbox
     # A plan finds a subtle mistake sooner than the ordinary seeds do, and its run is easier to explain.
     plans = [seed for seed in sorted(exercise.plans) if seed not in ordinary]
     # An answer that never stops resending would crawl through all seeds before it ran out of time in the heaviest run.

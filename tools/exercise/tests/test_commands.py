@@ -77,9 +77,9 @@ class Commands(TestCase):
         self.assertNotIn("Your previous code", said)
         self.assertTrue(self.place.is_dir())
 
-    def next(self, language=None) -> tuple:
+    def next(self, language=None, dropped=()) -> tuple:
         names = ["hand-out", "worker-dies", "late-worker", "retry"]
-        exercise, _ = words_of(lambda: commands.next_exercise(names, language, self.mine))
+        exercise, _ = words_of(lambda: commands.next_exercise(names, language, self.mine, dropped))
         return exercise and (exercise.name, exercise.language)
 
     def solve(self, name, language):
@@ -95,6 +95,7 @@ class Commands(TestCase):
         self.solve("worker-dies", "python")
         self.assertEqual(self.next(), ("late-worker", "python"))
         self.assertEqual(self.next("typescript"), ("late-worker", "typescript"))
+        self.assertEqual(self.next(dropped=["late-worker"]), ("hand-out", "python"))
         self.solve("late-worker", "typescript")
         self.assertEqual(self.next(), ("hand-out", "typescript"))
         self.solve("hand-out", "c++")

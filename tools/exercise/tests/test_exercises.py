@@ -2,9 +2,10 @@
 
 import re
 
-from sample import MARKED, STARTER, TEXT, Sample
+from sample import EXERCISE, MARKED, STARTER, TEXT, Sample
 
 import export
+import prove
 import stages
 from exercises import read_exercises
 
@@ -14,6 +15,13 @@ def known_seeds(step):
 
 
 class Exercises(Sample):
+    def problem(self) -> str:
+        """What reading the exercise reports, or else what `prove` does."""
+        try:
+            return "\n".join(prove.broken_rules(self.exercise()))
+        except stages.Broken as error:
+            return str(error)
+
     def test_it_is_read_with_its_stages_and_wrong_answers(self):
         exercise = self.exercise()
         self.assertEqual((exercise.start.name, exercise.solution.name), ("1-first", "2-second"))
@@ -23,14 +31,14 @@ class Exercises(Sample):
     def test_a_starter_may_be_the_solution_without_what_is_to_be_written(self):
         self.assertEqual(self.exercise().starter()["toy.cpp"], TEXT)
         self.change("exercises/more/exercise.toml", 'from = "1-first"\n', "")
-        with self.assertRaisesRegex(stages.Broken, "must have markers"):
-            self.exercise()
+        self.assertIn("must have markers", self.problem())
         self.write("examples/toy/stages/2-second/toy.cpp", MARKED)
         self.write("exercises/more/starter/toy.cpp.txt", STARTER)
         self.assertEqual(self.exercise().starter(), {"toy.hpp": TEXT, "toy.cpp": TEXT.replace("four", "4")})
         self.assertIn("def backoff_ms", read_exercises("python")["retry"].starter()["queue.py"])
 
     def test_what_an_exercise_must_have(self):
+        self.assertEqual(self.problem(), "")
         for old, new, told in [
             ('level = "easy"', 'level = "trivial"', "easy, moderate, hard"),
             ('"small", ', "", "three hints"),
@@ -39,12 +47,12 @@ class Exercises(Sample):
             ('breaks = "more"\npage', 'breaks = "other"\npage', "that the solution keeps"),
             ('to = "2-second"', 'to = "3-third"', "no stage 3-third"),
             ("minutes = 5", "", "minutes"),
+            ("page.md", "gone.md", "page must be in the book"),
             ('title = "Do more"', "title = Do more", "exercise.toml"),
         ]:
             with self.subTest(told):
                 self.change("exercises/more/exercise.toml", old, new)
-                with self.assertRaisesRegex(stages.Broken, told):
-                    self.exercise()
+                self.assertIn(told, self.problem())
                 self.setUp()
 
     def test_the_page_of_the_book_has_the_task(self):
@@ -59,12 +67,21 @@ class Exercises(Sample):
         file = self.exercises / "more/exercise.toml"
         whole = file.read_text()
         file.write_text(whole[: whole.rindex("[[wrong]]")])
-        with self.assertRaisesRegex(stages.Broken, "two wrong answers"):
-            self.exercise()
+        self.assertIn("two wrong answers", self.problem())
 
     def test_they_are_listed_in_the_order_of_the_book(self):
         self.write("exercises/a-later-one/exercise.toml", (self.exercises / "more/exercise.toml").read_text())
         self.assertEqual(list(read_exercises(folder=self.exercises)), ["more", "a-later-one"])
+
+    def test_an_exercise_whose_page_was_dropped_comes_last(self):
+        self.write("exercises/early/exercise.toml", EXERCISE.replace("page.md", "first.md"))
+        for summary, has_page, order in [("first.md page.md", False, ["more", "early"]),
+                                         ("page.md", True, ["more", "early"]),
+                                         ("<!-- first.md --> page.md", True, ["more", "early"]),
+                                         ("first.md page.md", True, ["early", "more"])]:
+            self.write("src/SUMMARY.md", summary)
+            self.write("src/first.md" if has_page else "src/other.md", "# First")
+            self.assertEqual(list(read_exercises(folder=self.exercises)), order, summary)
 
     def test_another_language_has_its_own_files_support_and_hints(self):
         self.assertEqual(read_exercises("python", self.exercises), {})
@@ -97,10 +114,11 @@ class Exercises(Sample):
 
     def test_a_mistake_in_an_answer_is_named(self):
         for source, error in [('edits = [["six", "6"]]', "occurs 2 times"), ('edits = [["ten", ""]]', "occurs 0"),
-                              ("", "edits or a stage"), ("edit = []", "unknown key"),
-                              ('language = "python"', "languages")]:
+                              ("edit = []", "unknown key")]:
             with self.subTest(source), self.assertRaisesRegex(stages.Broken, error):
                 self.variant(source)
+        self.variant('language = "python"')
+        self.assertRegex(self.problem(), "(?s)languages.*edits or a stage")
 
     def test_a_check_runs_the_plans_of_its_step(self):
         first, second = next(one for one in export.export() if one["name"] == "refunds")["languages"]["python"]["steps"]

@@ -1,6 +1,6 @@
 name: Publish the book
 
-# This runs the book's own checks instead of waiting for CI, where a failure on Kubernetes would block the site.
+# This does not wait for CI, where a failure on Kubernetes, or a fork's own style, would block the site.
 on:
   push:
     branches: [main]
@@ -53,7 +53,7 @@ jobs:
         with:
           fetch-depth: 0
           persist-credentials: false
-      - run: ./lab test pages --yes
+      - run: ./lab book check --publish --yes
       - run: echo "$ADDRESSES" | xargs tools/package/offer src/reference/prerequisites.md
         env:
           ADDRESSES: ${{ needs.release.outputs.addresses }}

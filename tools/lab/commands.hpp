@@ -107,6 +107,7 @@ struct BookOptions {
   std::vector<std::string> ports;  // NAME=PORT, for serve
   std::vector<std::string> names;  // of transcripts, for capture; none: all of them
   bool live = false;               // check starts systems, too
+  bool publish = false;            // check ignores the rules of style
 };
 
 int book(const Paths& paths, const BookOptions& options);

@@ -353,8 +353,10 @@ void add_book(CLI::App& app, Asked& asked) {
   add("serve", "serve the book, and rebuild it whenever a page changes")
       ->add_option("--port", options.ports, "book=PORT")
       ->allow_extra_args(false);
-  add("check", "check the links, listings and transcripts")
-      ->add_flag("--live", options.live, "also check the transcripts that need running systems");
+  CLI::App* check = add("check", "check the links, listings and transcripts");
+  check->add_flag("--live", options.live, "also check the transcripts that need running systems");
+  check->add_flag("--publish", options.publish, "report only what would be broken on the site")
+      ->excludes("--live");
   add("times", "estimate the minutes of each page and session");
   add("capture", "regenerate the transcripts in src/generated/")
       ->add_option("name", options.names, "of tools/book/captures/NAME.txt; default: all of them");

@@ -77,6 +77,7 @@ int book(const Paths& paths, const BookOptions& options) {
   if (options.what != "serve") {
     std::vector<std::string> command = {(paths.root / "tools/book" / options.what).string()};
     if (options.live) command.emplace_back("--live");
+    if (options.publish) command.emplace_back("--publish");
     command.insert(command.end(), options.names.begin(), options.names.end());
     return run_command(command, paths.root);
   }

@@ -27,6 +27,7 @@ from .problem import Problem
 from .programs import Programs
 
 PREREQUISITES = "reference/prerequisites.md"
+_BREAK_THE_SITE = {"build", "diagram", "fence", "include", "link"}
 _CHAPTER = re.compile(r"\[([^\]]+)\]\(([^)]*)\)")
 
 
@@ -55,13 +56,25 @@ def problems(
     beside = [read(path) for path in sorted(root.glob("*.md"))]  # shown by code hosts alone
     for page in beside:
         found += diagrams.check(root, page)
+    return sorted(set(found + _built(root, pages + beside, programs)))
+
+
+def publication_problems(root: Path, programs: Programs) -> list[Problem]:
+    """Only what would be broken on the site, so that a fork may have its own style and sessions."""
+    root = root.resolve()
+    summary = re.sub(r"(?s)<!--.*?-->", "", (root / "src/SUMMARY.md").read_text("utf-8"))
+    pages = [page for name, page in pages_of(root).items() if name in summary]
+    found = [one for page in pages for one in includes.check(root, page) + links.check(root, page)]
+    return sorted({one for one in found + _built(root, pages, programs) if one.rule in _BREAK_THE_SITE})
+
+
+def _built(root: Path, pages: list[Page], programs: Programs) -> list[Problem]:
     with tempfile.TemporaryDirectory(prefix="book-check-") as folder:
         built = Path(folder).resolve() / "book"
         broken = output.build(root, programs, built)
-        found += broken
-        if built.is_dir() and not broken:
-            found += output.check(built) + probe.check(root, pages + beside, built, programs)
-    return sorted(set(found))
+        if broken or not built.is_dir():
+            return broken
+        return output.check(built) + probe.check(root, pages, built, programs)
 
 
 def _chapters(root: Path, pages: dict[str, Page]) -> list[Problem]:

@@ -18,6 +18,7 @@ LISTING_LANGUAGES = _CPP | _PYTHON | _TYPESCRIPT | _SQL
 PSEUDO_CODE = {"plaintext", "text", "txt"}
 PSEUDO_CODE_LINES = 10
 
+_BY_NUMBER = "names line numbers, which move: name an anchor"
 _DIRECTIVE = re.compile(r"(\\?)\{\{\s*#(\w+)\s*([^}]*)\}\}")
 _HTML_CODE = re.compile(r"<pre\b", re.I)
 _ANCHOR = re.compile(r"ANCHOR:\s*([\w-]+)")
@@ -48,11 +49,11 @@ def _directives(root: Path, page: Path, line: str):
         if escaped or name == "title":
             continue
         if name != "include":
-            yield "include", f"#{name} is not used in this book: write #include with an anchor"
+            yield "include-style", f"#{name} is not used in this book: write #include with an anchor"
             continue
         problem = _include(root, page, argument.strip())
         if problem:
-            yield "include", problem
+            yield "include-style" if problem.endswith(_BY_NUMBER) else "include", problem
 
 
 def _include(root: Path, page: Path, argument: str) -> str | None:
@@ -65,7 +66,7 @@ def _include(root: Path, page: Path, argument: str) -> str | None:
         return f"there is no {name} to include"
     lines = path.read_text(encoding="utf-8").splitlines()
     if re.fullmatch(r"[\d:]+", anchor):
-        return f"{argument} names line numbers, which move: name an anchor"
+        return f"{argument} {_BY_NUMBER}"
     if anchor:
         return _anchored(name, anchor, lines)
     return None if any(line.strip() for line in lines) else f"{name} is empty"

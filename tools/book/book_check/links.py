@@ -31,7 +31,7 @@ def check(root: Path, page: Page) -> list[Problem]:
     for number, target in targets(page):
         problem = _target(root, page, target)
         if problem:
-            found.append(Problem(where, number, "link", problem))
+            found.append(Problem(where, number, "https" if target.startswith("http:") else "link", problem))
     return found + _undefined_references(where, page)
 
 

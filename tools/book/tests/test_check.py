@@ -1,6 +1,9 @@
 """Each check is seen to fail on a book that is broken in one place, and to pass a sound one."""
 
-from .sample import DIAGRAM, SampleBook
+from book_check import programs
+from book_check.check import publication_problems
+
+from .sample import DIAGRAM, ROOT, SampleBook
 
 PAGE = "src/first.md"
 
@@ -28,6 +31,16 @@ class SoundBook(SampleBook):
         self.write("src/generated/run.txt", "line\n" * 40)
         self.append(PAGE, "\n```text\n{{#include generated/run.txt}}\n```\n")
         self.assertEqual(self.problems(), [])
+
+
+class Publication(SampleBook):
+    def test_only_a_broken_link_or_listing_blocks_it(self):
+        self.append(PAGE, "\nJust read [this](http://example.org/).\n\n```python\ntyped = 1\n```\n")
+        self.write("src/dropped.md", "[x](nothing.md)\n")
+        self.assertEqual(publication_problems(self.root, programs.find(ROOT)), [])
+        self.append(PAGE, "\n[x](dropped.md)\n\n{{#include ../examples/code.hpp:missing}}\n")
+        self.assertEqual({one.rule for one in publication_problems(self.root, programs.find(ROOT))},
+                         {"link", "include"})
 
 
 class Links(SampleBook):
@@ -73,7 +86,7 @@ class Links(SampleBook):
 
     def test_a_link_out_of_the_book_without_encryption(self):
         self.append(PAGE, "\n[x](http://example.org/)\n")
-        self.assert_finds("link", "uses https")
+        self.assert_finds("https", "uses https")
 
 
 class Includes(SampleBook):
@@ -106,11 +119,11 @@ class Includes(SampleBook):
 
     def test_line_numbers(self):
         self.append(PAGE, "\n```text\n{{#include ../examples/code.hpp:2:3}}\n```\n")
-        self.assert_finds("include", "line numbers")
+        self.assert_finds("include-style", "line numbers")
 
     def test_another_directive_of_mdbook(self):
         self.append(PAGE, "\n```text\n{{#rustdoc_include ../examples/code.hpp:shown}}\n```\n")
-        self.assert_finds("include", "#rustdoc_include is not used")
+        self.assert_finds("include-style", "#rustdoc_include is not used")
 
 
 class TypedCode(SampleBook):

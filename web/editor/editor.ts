@@ -98,7 +98,7 @@ export class Editor {
     this.#showVersions.ariaExpanded = "false";
     const play = button("Run in the playground", () => this.#play());
     play.hidden = !hasCluster(exercise);
-    this.#hint.hidden = exercise.name.startsWith(SANDBOX);
+    this.#hint.hidden = Object.values(exercise.languages)[0].steps[0].hints.length === 0;
     const reset = button("Reset", () => this.#reset(), "pg-button pg-quiet");
     const download = button("Download", () => this.#download(), "pg-button pg-quiet");
     const tools = element(

@@ -262,9 +262,9 @@ def unrecognized(submission: Submission, starters: list[Version], assigned: dict
 
 def distinct(versions: Sequence[Version]) -> list[Version]:
     """Leaves out copies and untouched starter code, unless there is only starter code. A test_queue.py beside a
-    complete answer in another language is not a second answer."""
+    complete answer in another language is not a second answer, but an export may have only a stray edit."""
     edited = [one for one in versions if not one.is_starter]
-    if any(not one.is_guessed and not one.lacks for one in edited):
+    if any(not (one.is_guessed or one.lacks or one.export) for one in edited):
         edited = [one for one in edited if not one.is_guessed]
     kept: list[Version] = []
     for one in sorted(edited, key=lambda one: (len(one.lacks), not one.export, not one.is_labeled)):

@@ -212,9 +212,12 @@ class Grade(unittest.TestCase):
         shared = "from given import Take, Ticket\n\n\nclass MyNode"
         self.hand_in("", {f"{student}/node.py": re.sub(r"(?s)@dataclass.*class MyNode", shared, text)
                           for student, text in (("ann", right), ("bob", wrong))})
-        done = subprocess.run([course / "tools/exercise/exercise", "grade", self.handed_in, "tickets", "--seeds", "20"],
-                              capture_output=True, text=True, check=False)
+        grade = [course / "tools/exercise/exercise", "grade", self.handed_in, "tickets", "--seeds", "20"]
+        done = subprocess.run(grade, capture_output=True, text=True, check=False)
         self.assertRegex(done.stdout, r"ann +tickets +passed\n.*bob +tickets +failed .*handed out twice", done.stderr)
+        (problem / "given.py").write_text(given.replace("operation.reply.text in", "operation.typo in"))
+        done = subprocess.run(grade, capture_output=True, text=True, check=False)
+        self.assertRegex(done.stdout, r"ann +tickets +not-checked .*typo")
 
     def test_a_deadline_is_no_verdict_and_a_second_run_keeps_the_first(self):
         self.hand_in("ann", {"ballots.py": "import time\ntime.sleep(600)\n"})

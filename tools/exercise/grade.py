@@ -239,8 +239,13 @@ def checked(row: Row, version: Version, folder: Path, options: Options, has_pass
     if verdict["tests"] and verdict["tests"]["total"]:
         row = replace(row, tests_passed=verdict["tests"]["passed"], tests_total=verdict["tests"]["total"])
     result = verdict["result"]
+    doubt = ""
     if has_passed and toolchain.may_explain(exercise.language, result, verdict["exception"]):
-        result, cause = "not-checked", f"{cause}; {toolchain.advice(exercise.language)}"
+        doubt = toolchain.advice(exercise.language)
+    elif "in your Problem" in cause and not exercise.wrong:  # no declared wrong answer has tested that Problem
+        doubt = "the error is in the problem's own code, so fix that and grade again"
+    if doubt:
+        result, cause = "not-checked", f"{cause}; {doubt}"
         report = report.removesuffix("FAILED\n") + commands.filled(f"{result}: {cause}") + "\n\nNO VERDICT\n"
     return replace(row, result=result, cause=cause, seeds=verdict["seeds"]), report
 

@@ -310,8 +310,9 @@ class Node:
             return self.refusal_of(entry["key"], "one")
         if reason := self.refusal_of(entry["key"], "one" if level == "one" else "quorum"):
             return reason
-        full = sum(other.said.get("disk_fault") == "full" for other in self.neighbours.values())
-        if not self.room or len(self.nodes) - full < self.nodes_needed(level):
+        full = {node for node, other in self.neighbours.items() if other.said.get("disk_fault") == "full"}
+        with_space = sum(self.hears(node) and node not in full for node in self.nodes)
+        if not self.room or (full and with_space < self.nodes_needed(level)):
             return "no_room"
         more = size_of(entry) - size_of(self.copy_of(entry["key"]))
         is_full = more > 0 and self.stored_bytes + more > int(self.config["max_stored_bytes"])
@@ -350,7 +351,9 @@ class Node:
                 self.end(number, {"type": "unknown"} if operation.writes else refused)
             elif not operation.writes and self.now - operation.asked_at >= self.config["silence_ms"] * MS:
                 operation.asked_at, newest = self.now, operation.newest  # a message may have been lost
-                self.tell_others("ask", number=str(number), key=newest["key"], known=newest["version"])
+                ask = {"number": str(number), "key": newest["key"], "known": newest["version"]}
+                self.tell_others("ask", **ask)
+                self.tell(self.id, "ask", **ask)  # a busy disk may have dropped this node's own repair
 
     def obstacle_to(self, read: Operation) -> str:
         if self.disk_fault and self.lacks(read.newest):  # it cannot store the value that it would return

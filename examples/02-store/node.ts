@@ -315,8 +315,9 @@ class Node {
     if (isDeposed || this.leader() === 0) return "no_leader";
     if (this.role !== "leader") return this.refusalOf(entry.key, "one");
     const reason = this.refusalOf(entry.key, level === "one" ? "one" : "quorum");
-    const full = [...this.neighbours.values()].filter(({ said }) => said.disk_fault === "full").length;
-    if (reason || !this.room || this.nodes.length - full < this.nodesNeeded(level)) return reason || "no_room";
+    const full = this.nodes.filter((node) => this.neighbours.get(node)?.said.disk_fault === "full");
+    const withSpace = this.nodes.filter((node) => this.hears(node) && !full.includes(node)).length;
+    if (reason || !this.room || (full.length > 0 && withSpace < this.nodesNeeded(level))) return reason || "no_room";
     if (this.isDiskBehind()) return "too_busy";
     const more = sizeOf(entry) - sizeOf(this.copyOf(entry.key));
     const isFull = more > 0 && this.storedBytes + more > Number(this.config.max_stored_bytes);
@@ -360,7 +361,9 @@ class Node {
         this.end(number, writes ? { type: "unknown" } : { type: "refused", reason: obstacle || "too_old" });
       } else if (!writes && this.now - askedAt >= this.config.silence_ms * MS) {
         operation.askedAt = this.now; // a message may have been lost
-        this.tellOthers({ type: "ask", number, key: newest.key, known: newest.version });
+        const ask = { type: "ask", number, key: newest.key, known: newest.version };
+        this.tellOthers(ask);
+        this.tell(this.id, ask); // a busy disk may have dropped this node's own repair
       }
     }
   }

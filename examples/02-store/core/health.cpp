@@ -53,11 +53,15 @@ std::optional<DiskFault> Store::disk_fault(core::NodeId node) const {
   return found == neighbours_.end() ? std::nullopt : found->second.said.disk_fault;
 }
 
+/// Once any disk is full, an unreachable node does not count: a write that relied on that node would
+/// reach too few replicas, and make its key unreadable.
 std::uint64_t Store::disks_with_room() const {
-  const auto full = std::ranges::count_if(neighbours_, [](const auto& neighbour) {
-    return neighbour.second.said.disk_fault == DiskFault::full;
-  });
-  return config_.members.size() - static_cast<std::uint64_t>(full);
+  const auto is_full = [&](const core::Peer& node) {
+    return node.id == config_.self ? !room_ : disk_fault(node.id) == DiskFault::full;
+  };
+  if (std::ranges::none_of(config_.members, is_full)) return config_.members.size();
+  return static_cast<std::uint64_t>(std::ranges::count_if(
+      config_.members, [&](const core::Peer& node) { return hears(node.id) && !is_full(node); }));
 }
 
 // ---- Rolled back --------------------------------------------------------------------------------

@@ -63,13 +63,17 @@ void Store::on_write_back(core::NodeId from, const Repair& repair, Ready& ready)
   on_ask(from, {repair.number, entry.key, entry.version}, ready);
 }
 
-/// A lost message would otherwise make a read wait for its whole timeout.
+/// A lost message would otherwise make a read wait for its whole timeout. So would a write-back that
+/// this node dropped while its disk was busy, which is why the node also asks itself.
 void Store::retry_reads(Ready& ready) {
   const std::chrono::milliseconds interval(config_.silence_ms);
-  for (auto& [number, operation] : operations_) {
+  for (auto next = operations_.begin(); next != operations_.end();) {
+    auto& [number, operation] = *next++;  // this node's own reply may end the read
     if (operation.writes || now_ - operation.asked_at < interval) continue;
     operation.asked_at = now_;
-    tell_others(Ask{number, operation.newest.key, operation.newest.version}, ready);
+    const Ask ask{number, operation.newest.key, operation.newest.version};
+    tell_others(ask, ready);
+    tell(config_.self, ask, ready);
   }
 }
 

@@ -158,6 +158,20 @@ void fill_the_leader(Scenario& s) {
   s.ask(3, Get{"alps", Level::one}, "peak.jpg");
 }
 
+/// A put that only the leader could store would make the key unreadable at a quorum.
+void fill_one_follower_and_stop_another(Scenario& s) {
+  s.launch();
+  s.ask(3, put_photo("lake.jpg"), "written");
+  s.set_disk_full(1, true);
+  s.crash(2);
+  s.wait(Scenario::failover);
+  s.ask(3, put_photo("peak.jpg"), "no_room");
+  for (const Scenario::Id node : {1U, 3U}) s.ask(node, Get{"alps"}, "lake.jpg");
+  s.ask(3, Put{"rome", core::Bytes("forum.jpg"), Level::one}, "written");
+  s.boot(2);
+  s.ask(3, put_photo("hut.jpg"), "written");
+}
+
 void stay_idle(Scenario& s) {
   s.launch();
   s.wait();
@@ -216,6 +230,7 @@ Topic disk_health_topic() {
            {"more than 1 MB is pending", 3,
             [](Scenario& s) { stall_with_backlog(s, 1'000'010, "healthy"); }},
            {"the leader's disk is full", 3, fill_the_leader},
+           {"one follower is full, and the other is down", 3, fill_one_follower_and_stop_another},
            {"the cluster is idle", 3, stay_idle}}};
 }
 

@@ -150,6 +150,21 @@ void retry_a_read(Scenario& s) {
   s.expect("the number of queries from node 2 to node 3", s.count<Ask>(2, 3), 1);
 }
 
+/// Anti-entropy is blocked, so only the read itself can repair node 1.
+void retry_a_write_back(Scenario& s) {
+  s.config().max_unsaved_bytes = 100;
+  s.launch();
+  s.lose<Compare>("chunk requests");
+  s.stall_disk(1);
+  s.ask(3, put_bytes("b", 35), "written");
+  s.ask(3, put_photo("lake.jpg"), "written");
+  const Scenario::Ticket read = s.request(1, Get{"alps"});
+  s.resume_disk(1);
+  s.expect_reply(read, "pending");
+  s.wait(Scenario::silence);
+  s.expect_reply(read, "lake.jpg");
+}
+
 void give_up_early(Scenario& s) {
   s.launch();
   s.crash(3);
@@ -196,6 +211,7 @@ Topic requests_topic() {
            {"100 bytes may wait for a follower's disk", 3, limit_the_backlog_of_a_follower},
            {"no replies arrive", 3, time_out},
            {"a read repeats its queries after --silence-ms", 3, retry_a_read},
+           {"a read repeats a write-back that its busy disk dropped", 3, retry_a_write_back},
            {"the nodes that a request needs crash", 3, give_up_early},
            {"the leader is replaced during a write", 3, give_up_when_deposed}}};
 }

@@ -154,6 +154,27 @@ TEST(ChatRules, CatchWhatOutlivesADeletion) {
   EXPECT_TRUE(store(Message{"alps", 2, "late", "Ann", "Hi", 0}));
 }
 
+TEST(ChatRules, NoticeARestoreThatInterruptsAReset) {
+  const core::NodeId broker{1};
+  core::Recovered<Protocol> backup;
+  backup.snapshot = {Opened{7}};
+  Storage storage{Config{}};
+  storage.on_start(broker, {});
+  const auto write = [&](std::uint64_t seq, const Record& record) {
+    storage.on_write(broker, {core::Lane::control, {seq}, {}, {}, {record}});
+  };
+  write(1, Opened{7});
+  write(2, Message{"alps", 1, "old", "Ann", "Hi", 0});
+  storage.on_persisted(broker, {core::Lane::control, {2}});
+  write(3, Opened{8});
+  EXPECT_TRUE(storage.on_start(broker, backup));
+  EXPECT_TRUE(storage.is_rolled_back());
+  write(2, Opened{9});
+  storage.on_persisted(broker, {core::Lane::control, {2}});
+  EXPECT_FALSE(storage.is_rolled_back());
+  EXPECT_TRUE(storage.check_at_broker("alps", 1, "old"));
+}
+
 TEST(ChatRules, CatchAnUnjustifiedRejection) {
   expect_broken("said-once: Truthful Responses", on_command<Say>([](Say& say) { say.text = ""; }));
 }

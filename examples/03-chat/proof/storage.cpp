@@ -39,7 +39,7 @@ const Storage::Disk& Storage::disk_of(core::NodeId node) const {
 // ---- Restarts -----------------------------------------------------------------------------------
 
 /// A write that was not durable may have reached the disk or not. So a room is compared only if no
-/// such write gave it a new log.
+/// such write gave it a new log. Its messages are also compared if it still has its earlier log.
 std::optional<Violation> Storage::on_start(core::NodeId node,
                                            const core::Recovered<Protocol>& recovered) {
   Disk& disk = disks_[node];
@@ -56,7 +56,8 @@ std::optional<Violation> Storage::on_start(core::NodeId node,
   std::optional<std::string> lost;
   sim::Evidence evidence;
   for (const auto& [room, ids] : before.durable.messages) {
-    if (lost || !is_comparable(room)) continue;
+    const bool has_earlier_log = disk.durable.log_of(room) == before.durable.log_of(room);
+    if (lost || !(is_comparable(room) || has_earlier_log)) continue;
     lost = lost_message(room, ids, disk.durable.ids_in(room));
     evidence.key = room;
   }

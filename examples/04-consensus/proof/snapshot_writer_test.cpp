@@ -9,11 +9,12 @@ namespace {
 
 constexpr Index leaders_index = 9;
 
-/// The node has begun its own snapshot, and then the leader's first chunk has arrived.
+/// The node has begun its own snapshot, and then the leader's first chunk has arrived. Its log is
+/// long enough to make a snapshot due even after the leader's snapshot has raised the threshold.
 class DisplacedSnapshot : public testing::Test {
  protected:
   DisplacedSnapshot() {
-    writer_.count_applied(config_.snapshot_bytes);
+    writer_.count_applied(2 * config_.snapshot_bytes);
     writer_.begin_saving({5, Term{1}, {SnapshotHead{}}, ScanOf<Machine>(machine_)}, {}, ready_);
     const SnapshotHead head{leaders_index, Term{1}, {}, 0};
     receive({Term{1}, leaders_index, Term{1}, 0, false, {head}});

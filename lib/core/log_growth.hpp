@@ -37,6 +37,15 @@ class LogGrowth {
     return room.retry->abandoned;
   }
 
+  /// Whether a snapshot of the core's own has begun, and was neither finished nor abandoned.
+  bool has_unfinished_snapshot() const { return in_snapshot_ > 0; }
+
+  /// For check_invariants(), after a step.
+  Violation check() const {
+    if (is_urgent_) return "an urgent snapshot was not begun";
+    return {};
+  }
+
   void add_to(Digest& digest) const { digest.add(bytes_).add(in_snapshot_); }
 
  private:

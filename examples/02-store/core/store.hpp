@@ -44,6 +44,8 @@ class Store {
   std::optional<core::Instant> next_timeout() const;
   std::uint64_t digest() const;
   core::Violation check_invariants(bool full) const;
+  /// Separate, because a reader's copies.cpp may save an entry in a way that these rules reject.
+  core::Violation check_versions() const;
   static bool retries_snapshots() { return true; }
 
   // The state, for those who show or judge it.
@@ -197,6 +199,9 @@ class Store {
   void on_room(const core::Room& room, Ready& ready);
   void begin_snapshot(Ready& ready);
   void go_on_with_snapshot(Ready& ready);
+
+  // store_invariants.cpp
+  core::Violation check_version(const Version& version) const;
 
   // What they are made of.
   void tell(core::NodeId to, Message message, Ready& ready);

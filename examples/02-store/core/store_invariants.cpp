@@ -19,6 +19,7 @@ core::Violation Store::check_invariants(bool full) const {
     return "unsaved_bytes_ is positive but no write is pending";
   }
   if (const core::Violation violation = journal_.check()) return violation;
+  if (const core::Violation violation = log_growth_.check()) return violation;
   if (!full) return {};
   std::uint64_t bytes = 0;
   std::uint64_t fingerprint = 0;
@@ -28,6 +29,29 @@ core::Violation Store::check_invariants(bool full) const {
   }
   if (bytes != stored_bytes_) return "stored_bytes_ does not match the entries";
   if (fingerprint != fingerprint_) return "fingerprint_ does not match the entries";
+  return {};
+}
+
+/// The next version that this node assigns must be newer than every entry that it has stored or is
+/// writing. Otherwise the node would acknowledge that write, but keep the existing entry.
+core::Violation Store::check_versions() const {
+  for (const auto& [key, entry] : copies_) {
+    if (const core::Violation violation = check_version(entry.version)) return violation;
+  }
+  for (const auto& held : journal_.held()) {
+    const Entry* entry = std::get_if<Entry>(&held.word.record);
+    if (entry == nullptr) continue;
+    if (const core::Violation violation = check_version(entry->version)) return violation;
+  }
+  return {};
+}
+
+core::Violation Store::check_version(const Version& version) const {
+  if (version == Version{}) return "an entry has no version";
+  if (version.epoch > epoch_) return "an entry is from a later epoch than the node's";
+  if (role_ == Role::leader && version > Version{epoch_, last_write_number_}) {
+    return "an entry has a version that the leader has not assigned yet";
+  }
   return {};
 }
 

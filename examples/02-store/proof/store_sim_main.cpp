@@ -17,7 +17,7 @@
 namespace store {
 namespace {
 
-/// The promises, and the limits that only the shipped core must keep.
+/// The promises, and the limits and version rules that only the shipped core must keep.
 class FullChecker final : public Checker<Store> {
  public:
   explicit FullChecker(const Options& options)
@@ -32,7 +32,10 @@ class FullChecker final : public Checker<Store> {
     FromOutside::on_ready(at, node, ready, cores);
     admission_.end_turn(node);
   }
-  std::optional<sim::Finding> after_step(core::Instant, core::NodeId, Cores) override {
+  std::optional<sim::Finding> after_step(core::Instant, core::NodeId node, Cores cores) override {
+    if (const core::Violation violation = cores[node.value - 1]->check_versions()) {
+      return sim::Finding{"invariants", label(node) + ": " + *violation};
+    }
     if (!wrong_) return {};
     return sim::Finding{"documented-behavior", *wrong_};
   }

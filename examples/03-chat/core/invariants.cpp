@@ -47,6 +47,7 @@ std::string over_limit(std::uint64_t count, const std::string& what, const Confi
 
 core::Violation Rooms::check(bool full) const {
   if (const auto wrong = journal_.check()) return wrong;
+  if (const auto wrong = log_growth_.check()) return wrong;
   if (journal_.held().size() > config_.max_waiting) {
     return over_limit(journal_.held().size(), "messages are waiting for the disk", config_);
   }

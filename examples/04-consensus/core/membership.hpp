@@ -16,6 +16,8 @@
 #include <set>
 #include <vector>
 
+#include "core/contract.hpp"
+#include "log.hpp"
 #include "messages.hpp"
 
 namespace raft {
@@ -58,6 +60,8 @@ class Membership {
   void compact(Index index);
   /// Knows nothing but what a snapshot says.
   void restart_from(const SnapshotHead& head) { known_ = {{head.members_index, head.members}}; }
+
+  core::Violation check(const Log& log) const;
 
  private:
   std::map<Index, Members> known_;  // never empty

@@ -64,17 +64,6 @@ std::optional<Index> Progress::catches_up_from() const {
   return std::max(*snapshot_index_, match_index_);
 }
 
-/// Returns the end of a sentence that begins with the node's name.
-core::Violation Progress::check(const Config& config, const Log& log,
-                                std::uint64_t leader_round) const {
-  if (match_index_ >= next_index_) return "'s next_index is not above its match_index";
-  if (match_index_ > log.last_index()) return "'s match_index is past the end of the log";
-  if (next_index_ > log.last_index() + 1) return "'s next_index is past the end of the log";
-  if (in_flight_.size() > config.max_in_flight) return " has too many messages in flight";
-  if (round_ > leader_round) return " acknowledged a future heartbeat round";
-  return {};
-}
-
 // ---- ProgressTracker ----------------------------------------------------------------------------
 
 ProgressTracker::ProgressTracker(const Config& config)

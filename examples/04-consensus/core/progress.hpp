@@ -52,7 +52,8 @@ class Progress {
   /// While the node catches up after a snapshot, it needs the entries after this index.
   std::optional<Index> catches_up_from() const;
 
-  core::Violation check(const Config& config, const Log& log, std::uint64_t leader_round) const;
+  core::Violation check(const Config& config, const Log& log, Index commit_index,
+                        std::uint64_t leader_round) const;
   void add_to(core::Digest& digest) const;
 
  private:

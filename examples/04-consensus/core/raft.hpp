@@ -308,6 +308,14 @@ class Raft {
   core::Violation check_role() const;
   core::Violation check_progress() const;
   core::Violation check_written() const;
+  core::Violation check_election() const;
+  core::Violation check_tracked_nodes() const;
+  core::Violation check_leader() const;
+  core::Violation check_transfer() const;
+  core::Violation check_trial() const;
+  core::Violation check_snapshots() const;
+  template <class Reply>
+  bool awaits_own() const;
 
   Config config_;
   core::Prng prng_;

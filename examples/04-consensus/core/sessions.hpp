@@ -12,6 +12,7 @@
 #include <cstdint>
 #include <map>
 
+#include "core/contract.hpp"
 #include "messages.hpp"
 
 namespace raft {
@@ -28,6 +29,8 @@ class Sessions {
   const std::map<Session, SessionState>& all() const { return sessions_; }
   /// Puts one back that a snapshot kept.
   void take(const SessionState& state) { sessions_[state.session] = state; }
+
+  core::Violation check() const;
 
  private:
   std::uint32_t max_;

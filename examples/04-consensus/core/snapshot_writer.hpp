@@ -59,6 +59,7 @@ class SnapshotWriter {
   Finished on_persisted(const Config& config, core::WriteSeq seq, const Machine& machine,
                         const TermAndVote& vote, Ready& ready);
 
+  core::Violation check(Index last_applied, Term term, core::WriteSeq first_unapplied) const;
   void add_totals_to(core::Digest& digest) const;
   void add_state_to(core::Digest& digest) const;
 

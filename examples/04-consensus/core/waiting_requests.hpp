@@ -64,6 +64,7 @@ class WaitingRequests {
   void answer_forward(std::uint64_t number, const Result& result, Ready& ready);
   void abandon_forwards(Ready& ready);
 
+  core::Violation check(Index last_applied, Term term, std::uint64_t round, bool is_leader) const;
   void add_to(core::Digest& digest) const;
 
  private:

@@ -44,12 +44,12 @@ void write_json(sim::TextWriter& out, const Json& json, int depth) {
 }
 
 bool read_aim(sim::TextReader& in, Work& work) {
-  const auto aim = sim::from_text<Aim>(in.rest(), sim::Omitted::defaulted);
-  if (!aim) return in.fail(aim.error());
-  if (const auto defect = aim->defect()) return in.fail(*defect);
-  work.aim = *aim;
-  for (const char c : in.rest()) in.take(c);
-  return true;
+  in = sim::TextReader(in.rest(), sim::Omitted::defaulted);
+  in.set_example(sim::Text<Aim>::example);
+  Aim& aim = work.aim.emplace();
+  if (!sim::Text<Aim>::read(in, aim)) return false;
+  const auto defect = aim.defect();
+  return !defect || in.fail(*defect);
 }
 
 }  // namespace
@@ -110,11 +110,13 @@ bool sim::Text<generic::Options>::read(TextReader& in, generic::Options& options
   std::string_view word;
   if (!in.word(word) || word != "options") return in.fail("expected options{...}");
   if (!in.take('{')) return true;
+  TextReader::FieldNames seen;
   while (!in.take('}')) {
-    if (!in.word(word) || !in.expect('=')) return false;
+    if (!in.field_name(seen, word)) return false;
     Setting& setting = options.settings.emplace_back(std::string(word), "");
     if (in.rest().starts_with('"') ? !in.text(setting.value) : !in.word(word)) return false;
     if (setting.value.empty()) setting.value = word;
+    in.take(',');
   }
   return true;
 }

@@ -140,6 +140,7 @@ struct sim::Text<generic::Work> {
 /// Each workload has its own: `options{nodes=5 faults="crash,pause"}`.
 template <>
 struct sim::Text<generic::Options> {
+  static std::string example() { return R"(options{nodes=3 faults="crash,pause"})"; }
   static void write(TextWriter& out, const generic::Options& options);
   static bool read(TextReader& in, generic::Options& options);
 };

@@ -100,25 +100,41 @@ bool read_head(TextReader& in, Line& line) {
   return true;
 }
 
+/// `1: work`, after the word `client`. Only the system can tell whether the work is valid.
+bool read_ask(TextReader& in, Ask& ask) {
+  in.set_example([] { return std::string("1s #1 client 1: REQUEST"); });
+  if (!Text<ClientId>::read(in, ask.client) || !in.expect(':')) return false;
+  in.skip_spaces();
+  ask.work = in.rest();
+  return true;
+}
+
 std::expected<Line, std::string> parse_line(std::string_view text) {
   Line line;
   TextReader in(text);
+  in.set_example([] { return "1s #1 " + Text<Crash>::example(); });
   if (!read_head(in, line)) return std::unexpected(in.error());
-  const std::string_view rest = in.rest();
-  if (rest.starts_with("client ")) {
-    const std::size_t colon = rest.find(": ");
-    if (colon == rest.npos) return std::unexpected("expected `client N: ` and its work");
-    TextReader number(rest.substr(7, colon - 7));
-    Ask ask;
-    if (!Text<ClientId>::read(number, ask.client) || !number.at_end()) {
-      return std::unexpected(number.error());
-    }
-    ask.work = rest.substr(colon + 2);
-    line.action = std::move(ask);
+  if (in.take_word("client")) {
+    if (!read_ask(in, line.action.emplace<Ask>())) return std::unexpected(in.error());
     return line;
   }
   if (!Text<Action>::read(in, line.action) || !in.at_end()) return std::unexpected(in.error());
   if (const Checked wrong = check_action(line.action)) return std::unexpected(*wrong);
+  return line;
+}
+
+/// Up to the first `//` outside a quoted string.
+std::string_view without_comment(std::string_view line) {
+  bool is_quoted = false;
+  for (std::size_t i = 0; i < line.size(); ++i) {
+    if (is_quoted && line[i] == '\\') {
+      ++i;
+    } else if (line[i] == '"') {
+      is_quoted = !is_quoted;
+    } else if (!is_quoted && line.substr(i).starts_with("//")) {
+      return line.substr(0, i);
+    }
+  }
   return line;
 }
 
@@ -134,16 +150,18 @@ class PlanParser {
     const char line_end = text.contains('\n') ? '\n' : '\r';
     while (!text.empty() && error_.empty()) {
       const std::size_t end = std::min(text.find(line_end), text.size());
-      std::string_view line = text.substr(0, end);
+      std::string_view line = without_comment(text.substr(0, end));
       constexpr std::string_view blanks = " \t\r";
       line.remove_prefix(std::min(line.find_first_not_of(blanks), line.size()));
       line = line.substr(0, line.find_last_not_of(blanks) + 1);
       text.remove_prefix(std::min(end + 1, text.size()));
       ++number_;
-      if (!line.empty() && !line.starts_with("//")) take(line);
+      if (!line.empty()) take(line);
     }
     if (error_.empty() && header_ < 5) fail("the plan ends before its header does");
-    if (error_.empty() && !ended()) fail("a plan must finish with `heal` or `end`");
+    if (error_.empty() && !ended()) {
+      fail("a plan must finish with `heal` or `end`. Example: 60s #999 end");
+    }
     if (!error_.empty()) return std::unexpected(error_);
     return std::move(plan_);
   }
@@ -164,20 +182,20 @@ class PlanParser {
   }
 
   void take_header(std::string_view line) {
+    TextReader in(line);
     switch (header_) {
       case 0:
         if (line != first_line) fail("a plan begins with \"" + std::string(first_line) + "\"");
         return;
       case 1:
-        if (!line.starts_with("system ")) return fail("expected `system NAME`");
-        plan_.system = line.substr(7);
+        if (!in.take_word("system")) return fail("expected `system NAME`. Example: system queue");
+        plan_.system = in.rest();
         return;
-      case 2: {
-        TextReader in(line.substr(std::min<std::size_t>(5, line.size())));
-        if (!line.starts_with("seed ")) return fail("expected `seed N`");
+      case 2:
+        in.set_example([] { return std::string("seed 1"); });
+        if (!in.take_word("seed")) return fail("expected `seed N`. Example: seed 1");
         if (!in.number(UINT64_MAX, plan_.seed) || !in.at_end()) fail(in.error());
         return;
-      }
       case 3:
         plan_.options = line;
         return;

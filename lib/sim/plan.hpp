@@ -12,7 +12,7 @@
 //
 // A line has its time, the number of its own random stream, and what happens. What else is random
 // in a run is drawn by what it is about (the k-th message of a link, the k-th turn of a node), so a
-// line that is taken out changes no draw of another. A line that starts with // is a comment.
+// line that is taken out changes no draw of another. Outside quotes, // starts a comment.
 #pragma once
 
 #include <cstdint>

@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include <map>
+
 #include "sim/text.hpp"
 
 namespace sim {
@@ -102,9 +104,12 @@ std::string with(std::string_view lines) {
   return std::string(header) + std::string(lines) + std::string(heal);
 }
 
+constexpr std::string_view before_example = ". Example: ";
+
+/// Without the example.
 std::string refusal(std::string_view text) {
   const auto plan = parse_plan(text);
-  return plan ? "it was taken" : plan.error();
+  return plan ? "it was taken" : plan.error().substr(0, plan.error().find(before_example));
 }
 
 TEST(PlanTest, RejectsAPlanWithTooManyLines) {
@@ -143,17 +148,41 @@ TEST(PlanTest, BlanksAroundALineChangeNothing) {
   EXPECT_EQ(print(*plan), print(*parse_plan(plain)));
 }
 
+TEST(PlanTest, ACommentMayEndAnyLineButNotBeginInsideQuotes) {
+  const std::string plain = with(R"(1s #1 client 1: {"url":"a\"//b\\"})"
+                                 "\n");
+  std::string commented;
+  for (const char c : plain)
+    commented += c == '\n' ? std::string("\t// 5\" long\n") : std::string(1, c);
+  const auto plan = parse_plan(commented);
+  ASSERT_TRUE(plan.has_value()) << plan.error();
+  EXPECT_EQ(print(*plan), plain);
+}
+
+TEST(PlanTest, AMalformedLineGetsAValidExampleOfItsForm) {
+  for (const auto& [line, expected] : std::map<std::string, std::string>{
+           {"1s #1 bridge{left=1}", "bridge{left=[1] middle=2 for=1s}"},
+           {"1s #1 cut{client=1 client=2}", "cut{client=1}"},
+           {"1s crash", "1s #1 crash{node=1 power=true at_sync=false down=1s}"},
+           {"1s #1 client 1 add", "1s #1 client 1: REQUEST"}}) {
+    const auto plan = parse_plan(with(line + "\n"));
+    ASSERT_FALSE(plan.has_value()) << line;
+    EXPECT_TRUE(plan.error().ends_with(std::string(before_example) + expected)) << plan.error();
+  }
+}
+
 TEST(PlanTest, RefusesALineThatCannotBeReadAndGivesItsNumber) {
   EXPECT_EQ(refusal(with("1s #1 cut{client=1}\n1s #2 cut{}\n")),
             "line 7: no field client in cut (column 12)");
   EXPECT_EQ(refusal(with("// x\n\n1 #1 cut{client=1}\n")), "line 8: expected a word (column 2)");
   EXPECT_EQ(refusal(with("1s cut{client=1}\n")), "line 6: expected '#' (column 4)");
-  EXPECT_EQ(refusal(with("1s #1 cat{client=1}\n")), "line 6: unknown word cat (column 10)");
+  EXPECT_TRUE(refusal(with("1s #1 cat{client=1}\n"))
+                  .starts_with("line 6: unknown word cat, expected one of ask crash pause "));
   EXPECT_EQ(refusal(with("1s #1 cut{client=1} now\n")),
             "line 6: unexpected trailing text (column 21)");
-  EXPECT_EQ(refusal(with("1s #1 client 1 add\n")), "line 6: expected `client N: ` and its work");
+  EXPECT_EQ(refusal(with("1s #1 client 1 add\n")), "line 6: expected ':' (column 16)");
   EXPECT_EQ(refusal(with("1s #1 client x: add\n")),
-            "line 6: expected a number from 0 to 4294967295 (column 1)");
+            "line 6: expected a number from 0 to 4294967295 (column 14)");
   EXPECT_EQ(refusal(with("1s #1 ask{client=1 work=\"x\"}\n")), "it was taken");
 }
 
@@ -201,7 +230,7 @@ TEST(PlanTest, RefusesAHeaderThatIsWrongAndGivesItsNumber) {
   EXPECT_EQ(changed("system toy", "toy"), "line 2: expected `system NAME`");
   EXPECT_EQ(changed("seed 1", "sead 1"), "line 3: expected `seed N`");
   EXPECT_EQ(changed("seed 1", "s"), "line 3: expected `seed N`");
-  EXPECT_EQ(changed("seed 1", "seed 1 2"), "line 3: unexpected trailing text (column 3)");
+  EXPECT_EQ(changed("seed 1", "seed 1 2"), "line 3: unexpected trailing text (column 8)");
   EXPECT_EQ(changed("batch_max=1", "batch_max=0"), "line 5: batch_max is from 1 to 10000");
   EXPECT_EQ(changed("peer_max=1us", "peer_max=0us"), "line 5: a min is above its max");
   EXPECT_EQ(changed("turn_max=1us", "turn_max=-1us"), "line 5: every time is from 0s to an hour");

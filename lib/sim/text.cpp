@@ -74,12 +74,22 @@ void TextWriter::quoted(std::string_view value) {
 }
 
 bool TextReader::fail(const std::string& what) {
-  if (error_.empty()) error_ = what + " (column " + std::to_string(at_ + 1) + ")";
+  if (!error_.empty()) return false;
+  error_ = what + " (column " + std::to_string(at_ + 1) + ")";
+  if (example_ != nullptr) error_ += ". Example: " + example_();
   return false;
 }
 
+bool TextReader::unknown_word(std::string_view found,
+                              std::initializer_list<std::string_view> expected) {
+  std::string what = "unknown word " + std::string(found) + ", expected";
+  if (expected.size() > 1) what += " one of";
+  for (const std::string_view name : expected) what.append(" ").append(name);
+  return fail(what);
+}
+
 void TextReader::skip_spaces() {
-  while (at_ < text_.size() && text_[at_] == ' ') ++at_;
+  while (at_ < text_.size() && (text_[at_] == ' ' || text_[at_] == '\t')) ++at_;
 }
 
 bool TextReader::take(char wanted) {
@@ -91,6 +101,13 @@ bool TextReader::take(char wanted) {
 
 bool TextReader::expect(char wanted) {
   return take(wanted) || fail(std::string("expected '") + wanted + "'");
+}
+
+bool TextReader::take_word(std::string_view wanted) {
+  if (rest().substr(0, rest().find_first_of(" \t")) != wanted || rest() == wanted) return false;
+  at_ += wanted.size();
+  skip_spaces();
+  return true;
 }
 
 bool TextReader::at_end() {
@@ -108,6 +125,15 @@ bool TextReader::word(std::string_view& value) {
   while (at_ < text_.size() && is_word(text_[at_])) ++at_;
   value = text_.substr(start, at_ - start);
   return !value.empty() || fail("expected a word");
+}
+
+bool TextReader::field_name(FieldNames& seen, std::string_view& name) {
+  skip_spaces();
+  if (at_ == text_.size() || !is_word(text_[at_])) return fail("expected a field or '}'");
+  if (!word(name) || !expect('=')) return false;
+  if (!seen.insert(name).second) return fail("repeated field " + std::string(name));
+  skip_spaces();
+  return true;
 }
 
 bool TextReader::number(std::int64_t low, std::int64_t high, std::int64_t& value) {

@@ -12,13 +12,17 @@
 //   std::vector          [a b c]
 //   std::optional        a field that is left out when empty
 //   std::expected        the value, or error:name
+//
+// The reader also accepts a record's fields in any order, and a comma after a field or a list item.
 #pragma once
 
 #include <chrono>
 #include <cstdint>
 #include <expected>
+#include <initializer_list>
 #include <limits>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -58,10 +62,15 @@ enum class Omitted : std::uint8_t { rejected, defaulted };
 /// could; after the first that could not, error() says why and at which column.
 class TextReader {
  public:
+  using Example = std::string (*)();
+  using FieldNames = std::set<std::string_view>;
+
   explicit TextReader(std::string_view text, Omitted omitted = Omitted::rejected)
       : text_(text), omitted_(omitted) {}
 
   Omitted omitted() const { return omitted_; }
+  /// From now on, an error ends with this example of the expected form. Returns the previous one.
+  Example set_example(Example example) { return std::exchange(example_, example); }
 
   bool word(std::string_view& value);  // letters, digits, '_' and '-'
   bool number(std::int64_t low, std::int64_t high, std::int64_t& value);
@@ -69,16 +78,20 @@ class TextReader {
   bool duration(core::Duration& value);
   bool quoted(std::string& value);  // any bytes
   bool text(std::string& value);    // the same, and UTF-8
+  /// `name=`, which is an error if the name is already in `seen`. Adds the name to `seen`.
+  bool field_name(FieldNames& seen, std::string_view& name);
 
   void skip_spaces();
-  bool take(char wanted);    // takes it if it is next; spaces before it are skipped
-  bool expect(char wanted);  // the same, and an error if it is not
+  bool take(char wanted);                   // takes it if it is next; spaces before it are skipped
+  bool expect(char wanted);                 // the same, and an error if it is not
+  bool take_word(std::string_view wanted);  // takes it and the spaces after it, if any follow
   bool at_end();
   std::string_view rest() const { return text_.substr(at_); }
   bool enter();  // one record deeper
   void leave() { --depth_; }
 
   bool fail(const std::string& what);
+  bool unknown_word(std::string_view found, std::initializer_list<std::string_view> expected);
   const std::string& error() const { return error_; }
 
  private:
@@ -86,6 +99,7 @@ class TextReader {
 
   std::string_view text_;
   Omitted omitted_;
+  Example example_ = nullptr;
   std::size_t at_ = 0;
   std::uint32_t depth_ = 0;
   std::string error_;
@@ -202,13 +216,37 @@ struct Text<std::vector<T>> {
     if (!in.expect('[')) return false;
     while (!in.take(']')) {
       if (!Text<T>::read(in, values.emplace_back())) return false;
+      in.take(',');
     }
     return true;
   }
 };
 
+/// Replaces a default that would make a poor example, such as node 0. IDs count up from 1.
+template <class T>
+void fill_example(T& member, std::uint32_t& last_id) {
+  if constexpr (core::is_id<T>) {
+    member.value = static_cast<T::Value>(++last_id);
+  } else if constexpr (std::same_as<T, std::vector<core::NodeId>>) {
+    member = {core::NodeId{++last_id}};
+  } else if constexpr (std::same_as<T, core::Duration>) {
+    if (member == core::Duration(0)) member = std::chrono::seconds(1);
+  }
+}
+
 template <wire::DescribedRecord T>
 struct Text<T> {
+  static std::string example() {
+    T value{};
+    std::uint32_t last_id = 0;
+    wire::description<T>.fields(
+        [&](const auto&... fields) { (fill_example(value.*fields.member, last_id), ...); });
+    std::string text;
+    TextWriter out(text);
+    write(out, value);
+    return text;
+  }
+
   static void write(TextWriter& out, const T& value) {
     out.raw(wire::description<T>.name);
     bool first = true;
@@ -222,42 +260,31 @@ struct Text<T> {
     std::string_view name;
     if (!in.word(name)) return false;
     if (name != wire::description<T>.name) {
-      return in.fail("unknown word " + std::string(name) + ", expected " +
-                     std::string(wire::description<T>.name));
+      return in.unknown_word(name, {wire::description<T>.name});
     }
     return read_fields(in, value);
   }
 
-  /// What follows the name. Fields stand in the order of the description.
+  /// What follows the name.
   static bool read_fields(TextReader& in, T& value) {
-    const bool braces = in.take('{');
-    Next next;
-    if (!in.enter() || (braces && !next.read(in))) return false;
-    const bool good = wire::description<T>.fields([&](const auto&... fields) {
-      return (read_field(in, fields, value.*fields.member, braces, next) && ...);
+    const TextReader::Example outer = in.set_example(example);
+    if (!in.enter()) return false;
+    TextReader::FieldNames seen;
+    const bool has_braces = in.take('{');
+    while (has_braces && !in.take('}')) {
+      std::string_view name;
+      if (!in.field_name(seen, name) || !read_field(in, name, value)) return false;
+      in.take(',');
+    }
+    const bool is_complete = wire::description<T>.fields([&](const auto&... fields) {
+      return ((seen.contains(fields.name) || omit(in, fields.name, value.*fields.member)) && ...);
     });
     in.leave();
-    if (!good) return false;
-    if (!next.name.empty()) {
-      return in.fail("unknown or misplaced field " + std::string(next.name) + " in " +
-                     std::string(wire::description<T>.name));
-    }
-    return true;
+    in.set_example(outer);
+    return is_complete;
   }
 
  private:
-  /// The name of the field that stands next; empty after the closing brace.
-  struct Next {
-    std::string_view name;
-
-    bool read(TextReader& in) {
-      name = {};
-      if (in.take('}')) return true;
-      in.skip_spaces();
-      return in.word(name) && in.expect('=');
-    }
-  };
-
   template <class FieldType, class Member>
   static void write_field(TextWriter& out, const FieldType& field, const Member& member,
                           bool& first) {
@@ -274,32 +301,43 @@ struct Text<T> {
     }
   }
 
-  template <class FieldType, class Member>
-  static bool read_field(TextReader& in, const FieldType& field, Member& member, bool braces,
-                         Next& next) {
-    if (next.name != field.name) {
-      if constexpr (wire::detail::is_optional<Member>) {
-        member.reset();
-        return true;
-      } else {
-        if (in.omitted() == Omitted::defaulted) return true;
-        return in.fail("no field " + std::string(field.name) + " in " +
-                       std::string(wire::description<T>.name));
-      }
-    }
-    in.skip_spaces();
+  static bool read_field(TextReader& in, std::string_view name, T& value) {
+    const bool is_read = wire::description<T>.fields([&](const auto&... fields) {
+      return ((fields.name == name && read_member(in, value.*fields.member)) || ...);
+    });
+    // An error in the field's value came first, so it takes precedence.
+    return is_read || in.fail("unknown field " + std::string(name) + " in " +
+                              std::string(wire::description<T>.name));
+  }
+
+  template <class Member>
+  static bool read_member(TextReader& in, Member& member) {
     if constexpr (wire::detail::is_optional<Member>) {
-      if (!Text<typename Member::value_type>::read(in, member.emplace())) return false;
+      return Text<typename Member::value_type>::read(in, member.emplace());
     } else {
-      if (!Text<Member>::read(in, member)) return false;
+      return Text<Member>::read(in, member);
     }
-    return braces && next.read(in);
+  }
+
+  /// Returns whether the field may be omitted.
+  template <class Member>
+  static bool omit(TextReader& in, std::string_view name, Member& member) {
+    if constexpr (wire::detail::is_optional<Member>) {
+      member.reset();
+      return true;
+    } else {
+      return in.omitted() == Omitted::defaulted ||
+             in.fail("no field " + std::string(name) + " in " +
+                     std::string(wire::description<T>.name));
+    }
   }
 };
 
 template <class... Alternatives>
 struct Text<std::variant<Alternatives...>> {
   using Variant = std::variant<Alternatives...>;
+
+  static std::string example() { return Text<std::variant_alternative_t<0, Variant>>::example(); }
 
   static void write(TextWriter& out, const Variant& variant) {
     std::visit([&out]<class T>(const T& held) { Text<T>::write(out, held); }, variant);
@@ -309,7 +347,7 @@ struct Text<std::variant<Alternatives...>> {
     if (!in.word(name)) return false;
     bool good = false;
     const bool known = (read_if<Alternatives>(name, in, variant, good) || ...);
-    return known ? good : in.fail("unknown word " + std::string(name));
+    return known ? good : in.unknown_word(name, {wire::description<Alternatives>.name...});
   }
 
  private:
@@ -353,6 +391,7 @@ template <class T>
 std::expected<T, std::string> from_text(std::string_view text,
                                         Omitted omitted = Omitted::rejected) {
   TextReader reader(text, omitted);
+  if constexpr (requires { Text<T>::example(); }) reader.set_example(Text<T>::example);
   T value{};
   reader.skip_spaces();
   if (!Text<T>::read(reader, value) || !reader.at_end()) return std::unexpected(reader.error());

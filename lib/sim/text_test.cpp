@@ -58,10 +58,11 @@ void expect_back(const T& value) {
   EXPECT_TRUE(*back == value) << text;
 }
 
+/// Without the example.
 template <class T>
 std::string refusal(std::string_view text) {
   const auto value = from_text<T>(text);
-  return value ? "it was taken" : value.error();
+  return value ? "it was taken" : value.error().substr(0, value.error().find(". Example: "));
 }
 
 /// Words of all lengths, and the ends of their range.
@@ -172,19 +173,28 @@ TEST(TextTest, RefusesATextThatIsNotUtf8ButTakesSuchBytes) {
 TEST(TextTest, RefusesARecordThatItDoesNotKnow) {
   EXPECT_EQ(refusal<Inner>("outer{count=1}"), "unknown word outer, expected inner (column 6)");
   EXPECT_EQ(refusal<Inner>("inner"), "no field count in inner (column 6)");
-  EXPECT_EQ(refusal<Inner>("inner{nodes=[]}"), "no field count in inner (column 13)");
+  EXPECT_EQ(refusal<Inner>("inner{nodes=[]}"), "no field count in inner (column 16)");
   EXPECT_EQ(refusal<Inner>("inner{count=1 size=2 nodes=[]}"),
-            "no field nodes in inner (column 20)");
-  EXPECT_EQ(refusal<Inner>("inner{count=1 nodes=[] nodes=[]}"),
-            "unknown or misplaced field nodes in inner (column 30)");
+            "unknown field size in inner (column 20)");
+  EXPECT_EQ(refusal<Inner>("inner{count=1 nodes=[] nodes=[]}"), "repeated field nodes (column 30)");
   EXPECT_EQ(refusal<Inner>("inner{count=1 nodes=[1 2}"),
             "expected a number from 0 to 4294967295 (column 25)");
-  EXPECT_EQ(refusal<Inner>("inner{count=1 nodes=[]"), "expected a word (column 23)");
+  EXPECT_EQ(refusal<Inner>("inner{count=1 nodes=[]"), "expected a field or '}' (column 23)");
   using Either = std::variant<Inner, Empty>;
-  EXPECT_EQ(refusal<Either>("neither"), "unknown word neither (column 8)");
-  EXPECT_EQ(refusal<Either>("empty{x=1}"), "unknown or misplaced field x in empty (column 9)");
+  EXPECT_EQ(refusal<Either>("neither"),
+            "unknown word neither, expected one of inner empty (column 8)");
+  EXPECT_EQ(refusal<Either>("empty{x=1}"), "unknown field x in empty (column 9)");
   EXPECT_EQ(refusal<toy::Bug>("moth"), "unknown value moth (column 5)");
   EXPECT_EQ(refusal<bool>("yes"), "neither true nor false (column 4)");
+}
+
+TEST(TextTest, AcceptsFieldsInAnyOrderAndOneCommaAfterEachItem) {
+  const Inner expected{1, "a,b", {core::NodeId{2}, core::NodeId{3}}};
+  EXPECT_EQ(from_text<Inner>(R"(inner{nodes=[2,3],note="a,b",count=1})"), expected);
+  EXPECT_EQ(from_text<Inner>(R"(inner{ note="a,b" , count=1, nodes=[2, 3,], })"), expected);
+  for (const char* wrong : {"inner{count=1,,nodes=[]}", "inner{count=1 nodes=[,2]}"}) {
+    EXPECT_FALSE(from_text<Inner>(wrong).has_value()) << wrong;
+  }
 }
 
 struct Nest {

@@ -164,7 +164,7 @@ TEST(WorldTest, APlanThatDoesNotFitItsSystemIsRefusedWithTheLine) {
             "the line `1s #1 cut{client=4}`: there are only clients 1 to 3");
   EXPECT_EQ(misfit(Ask{ClientId{1}, "add{number=x}"}),
             "the line `1s #1 client 1: add{number=x}`: expected a number from 0 to "
-            "18446744073709551615 (column 12)");
+            "18446744073709551615 (column 12). Example: add{number=0}");
   EXPECT_EQ(misfit(Ask{ClientId{4}, "audit"}),
             "the line `1s #1 client 4: audit`: there are only clients 1 to 3");
 }
@@ -175,7 +175,8 @@ TEST(WorldTest, APlanForNoSuchSystemOrClusterIsRefused) {
   EXPECT_EQ(misfit(plan), "the plan is for the system queue");
   plan = toy_plan();
   plan.options = "options{x=1}";
-  EXPECT_EQ(misfit(plan), "options: unknown or misplaced field x in options (column 11)");
+  EXPECT_EQ(misfit(plan), "options: unknown field x in options (column 11). Example: " +
+                              Text<toy::Options>::example());
   toy::Options options;
   options.nodes = 4'000'000'000;
   EXPECT_EQ(misfit(toy_plan({}, options)),

@@ -6,7 +6,7 @@ if(NOT LAB_SIM_ONLY AND NOT LAB_PROGRAMS_ONLY)
   add_dependencies(real_programs cluster_programs system_simulators any_core_simulators
     queue_stdio store_stdio store_shards torture)
   if(GTest_FOUND)
-    add_dependencies(real_programs exercise_consensus)
+    add_dependencies(real_programs exercise_consensus exercise_store)
   endif()
   # What the tests with the label `quick` start.
   add_custom_target(quick_programs DEPENDS queue_broker queue_producer queue_worker raft_node raft_sim)

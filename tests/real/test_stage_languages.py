@@ -35,6 +35,12 @@ class Stages(unittest.TestCase):
         self.expect("3-epochs", "broken  never-older", "--seeds", "8..8")
         self.expect("4-quorum", "promises kept: 5 of 5", "--seeds", "0..10")
 
+    def test_a_finding_says_what_happened_instead_of_what_its_scenario_had_planned(self):
+        flags = ["--seeds", "0..0", "--set", "nodes=5", "--set", "read_percent=0"]
+        done = subprocess.run([BUILD / "exercises/exercise_store", "--core", cores("2-copies")[0], "sim", *flags],
+                              capture_output=True, text=True)
+        self.assertIn("seed 0: writes-served: no node acts as the leader", done.stdout, done.stderr)
+
     def test_in_a_terminal_a_stage_prints_how_to_run_it(self):
         ours, terminal = os.openpty()
         self.addCleanup(os.close, ours)

@@ -100,7 +100,14 @@ void Narrator::on_durable(core::NodeId node, const Record& record) {
 /// Messages are described when they are sent. Only late and duplicate ones are described again.
 void Narrator::on_receive(core::NodeId node, core::NodeId from, const Message& message) {
   sim::mark_arrival(events_, {sim::id_of(from), sim::id_of(node), arrow_label(message), now_});
-  if (const auto* vote = std::get_if<Promised>(&message)) {
+  const auto remember = [&](Number number, const Entry& entry) {
+    received_writes_.insert({{entry.version, node}, {{from, number}, entry.key}});
+  };
+  if (const auto* replicate = std::get_if<Replicate>(&message)) {
+    remember(replicate->number, replicate->entry);
+  } else if (const auto* repair = std::get_if<Repair>(&message)) {
+    remember(repair->number, repair->entry);
+  } else if (const auto* vote = std::get_if<Promised>(&message)) {
     const bool is_new = votes_.emplace(node, vote->epoch, from).second;
     const bool is_late = vote->epoch < beliefs_[node].epoch;
     if (is_new && !is_late) return;
@@ -170,10 +177,26 @@ void Narrator::on_send(core::NodeId node, core::NodeId to, const Message& messag
     add(node, "forwarded a write " + level_label(forward->level) + " to " + label(to),
         forward->entry.key);
   } else if (const auto* has = std::get_if<Has>(&message)) {
-    const auto key = keys_.find({to, has->number});
-    if (key == keys_.end()) return;
-    add(node, "reported " + label(key->second, has->version) + " to " + label(to), key->second);
+    on_has(node, to, *has);
+  }
+}
+
+void Narrator::on_has(core::NodeId node, core::NodeId to, const Has& has) {
+  const Operation operation{to, has.number};
+  const auto found = received_writes_.find({has.version, node});
+  ReceivedWrite* write = found == received_writes_.end() ? nullptr : &found->second;
+  if (write != nullptr && write->operation == operation) write->is_acknowledged = true;
+  if (const auto key = keys_.find(operation); key != keys_.end()) {
+    add(node, "reported " + label(key->second, has.version) + " to " + label(to), key->second);
     events_.back().needs_receipt = true;
+  } else if (write != nullptr && !write->is_acknowledged) {
+    write->misaddressed = outputs_.current();
+    const core::NodeId sender = write->operation.first;
+    add(node,
+        "reported " + label(write->key, has.version) + " to " + label(to) +
+            (to == sender ? " with another request's number"
+                          : ", but " + label(sender) + " had sent that write"),
+        write->key);
   }
 }
 
@@ -311,6 +334,27 @@ std::string Narrator::disks_behind(sim::OutputId reply) const {
     if (disks_.entry(node, event->key).version < version) behind.push_back(node);
   }
   return version_label(version) + " is not on the disk of " + sim::node_list(behind);
+}
+
+sim::Evidence Narrator::missing_reply(const std::string& key) const {
+  sim::Evidence evidence{.key = key, .observed = "the client gets no reply"};
+  Version latest;
+  for (const auto& [id, write] : received_writes_) {
+    if (write.key == key) latest = id.first;
+  }
+  std::vector<core::NodeId> silent;
+  for (const auto& [id, write] : received_writes_) {
+    const auto& [version, node] = id;
+    if (write.key != key || version != latest || write.is_acknowledged) continue;
+    if (disks_.entry(node, key).version != version) continue;
+    silent.push_back(node);
+    if (evidence.rejected == sim::OutputId{}) evidence.rejected = write.misaddressed;
+  }
+  if (silent.empty()) return evidence;
+  const core::NodeId sender = received_writes_.at({latest, silent.front()}).operation.first;
+  evidence.observed += "; " + sim::node_list(silent) + " stored " + version_label(latest) +
+                       ", but sent " + label(sender) + " no acknowledgment";
+  return evidence;
 }
 
 sim::Account Narrator::account(const sim::Finding& finding) const {

@@ -31,6 +31,9 @@ class Narrator {
   void note(const sim::Moment& note);
   /// The latest reply on that session.
   sim::OutputId reply_to(core::SessionId session) { return replies_[session]; }
+  /// For a request for `key` that got no reply. It names the nodes that stored the key's latest write
+  /// without acknowledging it to its sender, and rejects an acknowledgment that went elsewhere.
+  sim::Evidence missing_reply(const std::string& key) const;
 
   sim::Account account(const sim::Finding& finding) const;
 
@@ -61,11 +64,20 @@ class Narrator {
   /// The node that sent a Replicate, Repair, Ask or Forward, and its number.
   using Operation = std::pair<core::NodeId, Number>;
 
+  /// A Replicate or Repair that has reached a node.
+  struct ReceivedWrite {
+    Operation operation;
+    std::string key;
+    bool is_acknowledged = false;  // to its sender
+    sim::OutputId misaddressed = {};
+  };
+
   void add(core::NodeId node, const std::string& sentence, const std::string& key = {});
   void draw(sim::Moment::Kind kind, sim::Arrow arrow);
   void on_durable(core::NodeId node, const Record& record);
   void on_receive(core::NodeId node, core::NodeId from, const Message& message);
   void on_send(core::NodeId node, core::NodeId to, const Message& message);
+  void on_has(core::NodeId node, core::NodeId to, const Has& has);
   void on_heartbeat(core::NodeId node, const Heartbeat& heartbeat);
   void on_reply(core::NodeId node, const core::Reply<Protocol>& reply);
   std::vector<sim::Moment> moments(const sim::Evidence& evidence) const;
@@ -84,6 +96,7 @@ class Narrator {
   std::map<core::NodeId, Belief> beliefs_;
   std::map<std::pair<core::SessionId, core::RequestId>, Query> requests_;
   std::map<Operation, std::string> keys_;
+  std::map<std::pair<Version, core::NodeId>, ReceivedWrite> received_writes_;
   std::set<std::tuple<Operation, core::NodeId, Version>> acknowledgements_;  // that have arrived
   std::set<std::tuple<core::NodeId, Epoch, core::NodeId>> votes_;            // the same
   std::set<Operation> forwards_;                                             // the same

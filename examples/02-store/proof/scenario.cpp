@@ -26,7 +26,7 @@ sim::ScriptedRun play_topic(const Topic& topic, sim::Transcript* transcript) {
     if (run.result.noted.empty()) continue;
     sim::Finding& first = all.result.noted.front();
     if (first.evidence.rule == documented_behavior) {
-      first = {std::string(topic.checker), std::string(one.about) + ": " + first.what};
+      first = {std::string(topic.checker), first.what};
       const sim::RuleText rule{one.about, topic.requirement, topic.page, topic.section};
       sim::cite_rule({&rule, 1}, rule.name, all.account);
     }
@@ -134,7 +134,7 @@ void Scenario::expect_reply(Ticket ticket, const std::string& expected) {
            narrator_.reply_to({ticket + 1}));
   } else if (expected != "pending") {
     fail_expectation(request + " got no reply; it should get " + quoted,
-                     {.key = query_of(command).key, .observed = "the client gets no reply"});
+                     narrator_.missing_reply(query_of(command).key));
   }
 }
 

@@ -157,6 +157,34 @@ TEST_F(Step3, CommandsAndRepliesDoNotPostponeHeartbeats) {
   });
 }
 
+/// Node 3 completes a majority. A few more requests are fine, for example to announce that commit.
+TEST_F(Step3, StopsSendingToAFollowerThatLacksNothing) {
+  constexpr int max_requests = 10;
+  summarize("node 1 is elected, and gets a command", [&] {
+    elect();
+    write("a");
+  });
+  for (const std::uint32_t id : {2U, 3U}) {
+    Log log;
+    summarize("node " + text_of(id) + " gets that command, and acknowledges it",
+              [&] { log = follow(id, {}, {entry(1, "a")}); });
+    REQUIRE(!writes_in(log).empty(), "Node " + text_of(id) + " never got the leader's command.");
+    take<AppendEntries>(id);
+    receive(id, Appended{{1}, log.size()});
+    int requests = 0;
+    for (auto sent = take<AppendEntries>(id); !sent.empty(); sent = take<AppendEntries>(id)) {
+      if (++requests > max_requests) break;
+      receive(id, store(sent.back(), log));
+    }
+    REQUIRE_OF_LAST(requests <= max_requests,
+                    "Node " + text_of(id) + " has the whole log, but the leader answered " +
+                        std::to_string(requests) +
+                        " replies in a row with another\n"
+                        "AppendEntries. That exchange never ends. Expected it to wait for the next "
+                        "heartbeat.");
+  }
+}
+
 TEST_F(Step3, SurvivesTheRejectionOfARequestFromItsEarlierTerm) {
   const Term first = elect();
   write("a");

@@ -152,6 +152,18 @@ TEST_F(Step1, ACandidateFollowsTheWinner) {
           "The node voted for itself, became a follower, and voted again in the same term.");
 }
 
+TEST_F(Step1, AVoterFollowsTheWinner) {
+  const Term term = campaign(2).term;
+  for (int round = 0; round < 8; ++round) {
+    append({term, 0, {0}, {}, 0});
+    wait(election_ms - 1);
+    REQUIRE(take<RequestVote>(2).empty(),
+            "The node voted for node 2, but node " + text_of(leader_of(term)) +
+                " won that term. Its heartbeat must restart the\n"
+                "election timer, yet the node started an election less than a timeout later.");
+  }
+}
+
 TEST_F(Step1, AnEarlierTermDeposesNobody) {
   append({{2}, 0, {0}, {}, 0});
   const Term term = next_election().term;

@@ -9,7 +9,7 @@ def definition(text: str, name: str) -> str:
     lines = text.splitlines()
     begins = re.compile(rf"^[^/#{{\"]*(?<![\w.>]){re.escape(name)}\b(\(.*[^;]|[^();]*[{{:])$")
     for at, line in enumerate(lines):
-        if begins.match(line) and not line.lstrip().startswith(("return", "if", "while")):
+        if begins.match(line.partition("  //")[0]) and not line.lstrip().startswith(("return", "if", "while")):
             return "\n".join(lines[first_of(lines, at) : last_of(lines, at) + 1])
     return ""
 

@@ -69,6 +69,7 @@ class Listing(TestCase):
         self.assertTrue(listing.definition(PYTHON, "end").endswith("return 2"))
         self.assertEqual(listing.definition(CPP, "nothing"), "")
         self.assertEqual(listing.definition("void on_timer() { forget(key); }", "forget"), "")
+        self.assertEqual(listing.definition("  forget(key);  // it is done", "forget"), "")
         self.assertEqual(listing.definition('elif name == "flush":', "flush"), "")
 
     def test_a_method_of_typescript(self):

@@ -81,8 +81,7 @@
   async function adaptToTextOnly() {
     const source = document.querySelector('.source');
     const written = [...(source?.childNodes ?? [])];
-    const response = await fetch(`${course.root}web/playground.js`, { method: 'HEAD' }).catch(() => undefined);
-    if (response?.status !== 404) return;
+    if (!(await course.isTextOnly)) return;
     for (const offer of document.querySelectorAll('.hero .start p + p, .languages small')) offer.remove();
     if (source?.querySelector('a[download]')) source.replaceChildren(...written);
   }
@@ -96,6 +95,6 @@
   }
   document.addEventListener('lab-progress', () => showProgress(start));
   progress.show();
-  if (!course.hasBuilder && location.protocol !== 'file:') adaptToTextOnly();
+  if (location.protocol !== 'file:') adaptToTextOnly();
   if (!course.isServed) showSource();
 })();

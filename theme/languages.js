@@ -1,10 +1,10 @@
 // Shows a page in the chosen language: selects its tab in each listing, swaps names, and adds --in to commands that
-// start an exercise and LAB_LANGUAGE to those that start containers. docs/writing-chapters.md shows the markup.
+// take it and LAB_LANGUAGE to those that start containers. docs/writing-chapters.md shows the markup.
 /// <reference path="settings.js" />
 (() => {
   const LABELS = course.SETTINGS.language.options;
   const LANGUAGES = Object.keys(LABELS);
-  const START = /\.\/lab exercise (?:start|reset) [\w-]+(?![\w-]|.* --in\b)/g;
+  const START = /\.\/lab exercise (?:start|reset|solution) [\w-]+(?![\w-]|.* --in\b)/g;
   const COMPOSE_UP = /(?<=\$ )docker compose -f examples\/\S+ up\b/g;
   const CPP_FILES = /(?<=^Yours: my\/\S+) +\(\w+\.[ch]pp.*/gm;
 

@@ -5,6 +5,7 @@
 const course = (() => {
   const isServed = document.querySelector('meta[name="lab-served"]') !== null;
   const hasBuilder = document.querySelector('meta[name="lab-builds"]') !== null;
+  const root = new URL('..', /** @type {HTMLScriptElement} */ (document.currentScript).src).href;
   /** @type {Record<string, {key: string, label: string, options: Record<string, string>, initial: string}>} */
   const SETTINGS = {
     language: {
@@ -115,8 +116,18 @@ const course = (() => {
     save(SETTINGS.language.key, language.replace('c++', 'cpp'));
   }
 
+  /** Playgrounds and editors cannot start from a file, and a book from mdBook alone does not have them. */
+  async function detectTextOnly() {
+    const probe = () => fetch(`${root}web/playground.js`, { method: 'HEAD' }).catch(() => undefined);
+    if (hasBuilder || (location.protocol !== 'file:' && (await probe())?.status !== 404)) return false;
+    SETTINGS.way.initial = 'machine';
+    apply();
+    return true;
+  }
+
   adoptEditorLanguage();
   apply();
+  const isTextOnly = detectTextOnly();
   addEventListener('storage', apply); // chosen in another window
   document.addEventListener('lab-language', (event) => {
     choose('language', /** @type {CustomEvent<string>} */ (event).detail, /** @type {Element} */ (event.target));
@@ -124,6 +135,5 @@ const course = (() => {
   const selects = make('div', { className: 'settings' }, selectFor('language'), selectFor('way'));
   document.querySelector('.right-buttons')?.before(selects);
 
-  const root = new URL('..', /** @type {HTMLScriptElement} */ (document.currentScript).src).href;
-  return { SETTINGS, isServed, hasBuilder, root, load, save, make, unfold, choose, follow };
+  return { SETTINGS, isServed, hasBuilder, isTextOnly, root, load, save, make, unfold, choose, follow };
 })();

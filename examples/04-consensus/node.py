@@ -150,7 +150,6 @@ class Node(raft.Server):
 
     # ---- Log replication (section 5.3) --------------------------------------------------------
 
-    # ANCHOR: on_append_entries
     def on_append_entries(self, sender: int, request: AppendEntries) -> None:
         self.observe_term(request.term)
         # Step 1: the sender claims to lead. Decide whether to believe it, and act accordingly.
@@ -178,7 +177,6 @@ class Node(raft.Server):
 
         # Step 4: apply what the leader has committed, and never an entry that it doesn't have.
         self.commit_up_to(min(request.leader_commit, index))
-    # ANCHOR_END: on_append_entries
 
     # ANCHOR: put_entry
     def put_entry(self, index: int, entry: Entry) -> None:
@@ -206,7 +204,6 @@ class Node(raft.Server):
         return False
     # ANCHOR_END: on_client_request
 
-    # ANCHOR: send_append_entries-to-on_append_entries_reply
     def send_append_entries(self, peer: int) -> None:
         request = AppendEntries(self.current_term, leader_commit=self.commit_index)
         # Step 3: give the peer what it may lack, in a form that it can verify.
@@ -235,7 +232,6 @@ class Node(raft.Server):
         # Since step 4: this reply may have completed a majority.
         self.advance_commit_index()
         # ANCHOR_END: progress
-    # ANCHOR_END: send_append_entries-to-on_append_entries_reply
 
     # ---- Commit (sections 5.3 and 5.4.2) ------------------------------------------------------
 

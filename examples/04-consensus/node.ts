@@ -154,7 +154,6 @@ export class Node extends raft.Server {
 
   // ---- Log replication (section 5.3) ------------------------------------------------------------
 
-  // ANCHOR: onAppendEntries
   onAppendEntries(sender: number, request: raft.AppendEntries): void {
     this.observeTerm(request.term);
     // Step 1: the sender claims to lead. Decide whether to believe it, and act accordingly.
@@ -185,7 +184,6 @@ export class Node extends raft.Server {
     // Step 4: apply what the leader has committed, and never an entry that it doesn't have.
     this.commitUpTo(Math.min(request.leaderCommit, index));
   }
-  // ANCHOR_END: onAppendEntries
 
   // ANCHOR: putEntry
   // The only place where the log changes, on followers and on the leader.
@@ -216,7 +214,6 @@ export class Node extends raft.Server {
   }
   // ANCHOR_END: onClientRequest
 
-  // ANCHOR: sendAppendEntries
   sendAppendEntries(peer: number): void {
     const request: raft.AppendEntries = {
       type: "AppendEntries",
@@ -233,9 +230,7 @@ export class Node extends raft.Server {
 
     this.send(peer, request);
   }
-  // ANCHOR_END: sendAppendEntries
 
-  // ANCHOR: onAppendEntriesReply
   onAppendEntriesReply(sender: number, reply: Required<raft.AppendEntriesReply>): void {
     this.observeTerm(reply.term);
     // ANCHOR: progress
@@ -255,7 +250,6 @@ export class Node extends raft.Server {
     this.advanceCommitIndex();
     // ANCHOR_END: progress
   }
-  // ANCHOR_END: onAppendEntriesReply
 
   // ---- Commit (sections 5.3 and 5.4.2) ----------------------------------------------------------
 

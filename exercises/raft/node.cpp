@@ -167,7 +167,6 @@ struct Node final : Server {
 
   // ---- Log replication (section 5.3) ------------------------------------------------------------
 
-  // ANCHOR: on_append_entries
   void on_append_entries(NodeId sender, const AppendEntries& request) override {
     observe_term(request.term);
     // Step 1: the sender claims to lead. Decide whether to believe it, and act accordingly.
@@ -194,7 +193,6 @@ struct Node final : Server {
     // Step 4: apply what the leader has committed, and never an entry that it doesn't have.
     commit_up_to(std::min(request.leader_commit, index));
   }
-  // ANCHOR_END: on_append_entries
 
   // ANCHOR: put_entry
   /// The only place where the log changes, on followers and on the leader.
@@ -225,7 +223,6 @@ struct Node final : Server {
   }
   // ANCHOR_END: on_client_request
 
-  // ANCHOR: send_append_entries
   void send_append_entries(NodeId peer) {
     AppendEntries request{.term = current_term, .leader_commit = commit_index};
     // Step 3: give the peer what it may lack, in a form that it can verify.
@@ -235,9 +232,7 @@ struct Node final : Server {
 
     send(peer, request);
   }
-  // ANCHOR_END: send_append_entries
 
-  // ANCHOR: on_append_entries_reply
   void on_append_entries_reply(NodeId sender, const AppendEntriesReply& reply) override {
     observe_term(reply.term);
     // ANCHOR: progress
@@ -258,7 +253,6 @@ struct Node final : Server {
     advance_commit_index();
     // ANCHOR_END: progress
   }
-  // ANCHOR_END: on_append_entries_reply
 
   // ---- Commit (sections 5.3 and 5.4.2) ----------------------------------------------------------
 

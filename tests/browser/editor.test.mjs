@@ -464,3 +464,25 @@ test('an editor that is missing says so, and appears once it is built', TIMEOUT,
   const { host } = await opening;
   assert.match(await page.locator(`${host} .cm-activeLine:visible`).innerText(), /onLease/);
 });
+
+test("a solution's fold opens its own step's whole solution, and keeps the reader's code", TIMEOUT, async (context) => {
+  const page = await inChromium(context);
+  const key = 'course-answer/raft/node.py';
+  await page.addInitScript((name) => localStorage.setItem(name, '# my work'), key);
+  const editor = page.locator((await openEditor(site, tabOf(page), 'raft', 'python', 1)).host);
+  await editor.getByLabel('Step').selectOption('1');
+  const fold = page.locator('details.solution').first();
+  await fold.locator('summary').click();
+  assert.match(await fold.innerText(), /\.\/lab exercise solution raft --in python --step 2/);
+  await fold.getByRole('button', { name: 'Open the whole solution' }).press('Enter');
+  await editor.locator('.cm-content:focus', { hasText: 'candidate.last_log_term' }).waitFor();
+  assert.equal(await page.evaluate((name) => localStorage.getItem(name), key), '# my work');
+});
+
+test('a listing does not show the marker "Since step N:"', TIMEOUT, async (context) => {
+  const page = await inChromium(context);
+  await page.goto(`${site.root}consensus/06-state-machine.html`);
+  const text = await page.locator('main').textContent();
+  assert.match(text, /# Save what changed/);
+  assert.doesNotMatch(text, /Since step/);
+});

@@ -55,3 +55,12 @@ test('the front page says what is missing, and offers nothing that is', TIMEOUT,
   await page.getByText('There is nothing to install').waitFor({ state: 'detached' });
   assert.equal(await page.locator('.source a[download]').count(), 0);
 });
+
+test('the steps for a terminal are unfolded, unless the reader has chosen the browser', TIMEOUT, async (context) => {
+  const page = await visitPlain(context, CHAPTER);
+  await page.locator('.way.leads[open] > .on-machine').first().waitFor();
+  await page.getByLabel('Where you work').selectOption('browser');
+  await page.reload();
+  await page.locator('.whole-solution:not(:has(button))').waitFor({ state: 'attached' }); // it has found no editor
+  assert.equal(await page.getByLabel('Where you work').inputValue(), 'browser');
+});

@@ -128,6 +128,7 @@ export class Editor {
     frame.append(header, this.#code, tools, this.#versions, this.#note, this.#hints, this.#results);
     if (MAY_EXPIRE) this.#note.before(expiryWarning());
     parent.replaceChildren(frame);
+    parent.addEventListener("lab-solution", () => this.#showSolution(firstStep));
     this.#showTask();
   }
 
@@ -213,6 +214,13 @@ export class Editor {
     else this.#workspace.showSolutionOf(this.#task.step);
     this.#labelHint();
     this.#hints.lastElementChild?.scrollIntoView({ block: "nearest" });
+  }
+
+  /** For a fold in the page, which belongs to one step, whichever step the menu shows. */
+  #showSolution(number: number): void {
+    const { version, step } = this.#task;
+    this.#workspace.showSolutionOf(version.steps.find((one) => one.step === number) ?? step);
+    this.#workspace.focus();
   }
 
   #labelHint(): void {

@@ -179,6 +179,8 @@ export class Workspace {
     for (const name of Object.keys(starter).filter((file) => solution[file] !== starter[file])) {
       const label = `${name} (solution)`;
       replaceText(this.#files.get(label)?.view ?? this.#add(label, label, "", this.#readOnly), solution[name]);
+      const [own, opened] = [this.#files.get(name), this.#files.get(label)];
+      if (opened) own?.tab.after(opened.tab); // after the support files, the tab could be out of sight
       const before = starter[name].split("\n");
       this.show(label, solution[name].split("\n").findIndex((line, index) => line !== before[index]) + 1);
     }

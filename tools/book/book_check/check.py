@@ -51,7 +51,7 @@ def problems(
     for page in pages:
         found += includes.check(root, page) + links.check(root, page) + style.check(root, page)
         found += diagrams.check(root, page) + messages.check(root, page) + shape.check_tables(root, page)
-        found += captures.check_prompts(root, page) + variants.check(root, page)
+        found += captures.check_prompts(root, page) + variants.check(root, page) + shape.check_folds(root, page)
         found += _languages(root, page) + _prerequisites(root, page)
     beside = [read(path) for path in sorted(root.glob("*.md"))]  # shown by code hosts alone
     for page in beside:

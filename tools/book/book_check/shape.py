@@ -18,6 +18,10 @@ NEXT = "## Next"
 HEADER_RULE = re.compile(r"[ >]*(\| *:?-+:? *)+\|")
 TOP_LEVEL_ENTRY = re.compile(r"^- \[.*\]\((.*)\)", re.MULTILINE)
 EMPTY_CELL = re.compile(r"(?<!\\)\| *\|")
+FOLD_TAGS = {  # by a pattern for the fold's title
+    "^The contract": '<details class="contract" open>',
+    "[Oo]ne solution|the solution works": '<details class="solution">',
+}
 
 
 def check_sizes(root: Path, page: Page) -> list[Problem]:
@@ -55,6 +59,16 @@ def check_tables(root: Path, page: Page) -> list[Problem]:
         for number, (line, below) in enumerate(zip(page.lines, page.prose[1:], strict=False), start=1)
         if HEADER_RULE.match(below) and EMPTY_CELL.search(line)
     ]
+
+
+def check_folds(root: Path, page: Page) -> list[Problem]:
+    """A contract starts open, and a solution has the class by which the theme leads to the whole solution."""
+    where, text, found = page.path.relative_to(root).as_posix(), "\n".join(page.prose), []
+    for fold in re.finditer(r"(<details[^>]*>)\s*<summary>(.*)</summary>", text):
+        title = "The contract" if "contract" in fold[1] else fold[2]
+        found += [Problem(where, text.count("\n", 0, fold.start()) + 1, "fold", f"this fold must begin with {tag}")
+                  for pattern, tag in FOLD_TAGS.items() if re.search(pattern, title) and fold[1] != tag]
+    return found
 
 
 def check_next(root: Path, pages: dict[str, Page], sessions: Sessions) -> list[Problem]:

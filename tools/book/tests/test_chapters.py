@@ -116,6 +116,15 @@ class Shape(SampleChapter):
         self.replace(PAGE, "| Property |", "| |")
         self.assert_finds("table", "no heading")
 
+    def test_a_closed_contract_and_a_solution_without_its_class(self):
+        for title, tag in (("The contract", '<details class="contract" open>'),
+                           ("One solution", '<details class="solution">')):
+            self.replace(PAGE, "## Next", f"{tag}\n<summary>{title}</summary>\n\nText.\n\n</details>\n\n## Next")
+            self.assertEqual(self.problems(), [])
+            self.replace(PAGE, tag, "<details>")
+            self.assert_finds("fold", tag)
+            self.replace(PAGE, f"<details>\n<summary>{title}", f"{tag}\n<summary>{title}")
+
     def test_a_page_without_a_way_on(self):
         self.replace(PAGE, "## Next", "## The end")
         self.assert_finds("next", "what comes?")

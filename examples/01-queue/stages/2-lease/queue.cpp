@@ -25,6 +25,7 @@ Result Queue::answer_to(const core::Now& now, const Command& command) {
                     command);
 }
 
+// ANCHOR: on_enqueue-to-on_ack
 Result Queue::on_enqueue(const Enqueue& command) {
   Enqueued enqueued;
   for (const NewTask& task : command.tasks) {
@@ -35,7 +36,6 @@ Result Queue::on_enqueue(const Enqueue& command) {
   return enqueued;
 }
 
-// ANCHOR: on_lease-to-on_ack
 Result Queue::on_lease(const core::Now& now, const Lease& command) {
   Leased leased;
   const auto visibility = std::chrono::milliseconds(command.visibility_ms);
@@ -55,6 +55,6 @@ Result Queue::on_ack(const Ack& command) {
   const bool was_there = tasks_.erase(command.held.task) == 1;
   return was_there ? Result(Done{}) : Result(Refused{Refusal::no_such_task});
 }
-// ANCHOR_END: on_lease-to-on_ack
+// ANCHOR_END: on_enqueue-to-on_ack
 
 }  // namespace queue

@@ -26,15 +26,14 @@ class Queue {
   std::optional<core::Instant> next_timeout() const { return {}; }  // it needs no timer
   core::Violation check_invariants(bool) const { return {}; }
 
+  // ANCHOR: private
  private:
-  // ANCHOR: Task
   struct Task {
     std::string queue;
     core::Bytes payload;
     core::Instant held_until;    // monotonic; no other worker gets the task until then
     std::uint32_t attempts = 0;  // number of deliveries so far
   };
-  // ANCHOR_END: Task
 
   Result answer_to(const core::Now& now, const Command& command);
   Result on_enqueue(const Enqueue& command);
@@ -44,6 +43,7 @@ class Queue {
   std::map<TaskId, Task> tasks_;  // the oldest first
   TaskId next_task_{1};
   std::uint64_t next_lease_ = 1;
+  // ANCHOR_END: private
 };
 
 }  // namespace queue

@@ -9,6 +9,7 @@ from dataclasses import dataclass
 from queue_support import Ack, Broker, Done, Enqueue, Enqueued, Lease, Leased, LeasedTask, Refused, Result, serve
 
 
+# ANCHOR: Task-to-Queue
 @dataclass
 class Task:
     queue: str
@@ -30,7 +31,6 @@ class Queue(Broker):
             ids.append(self.last_task)
         return Enqueued(ids)
 
-    # ANCHOR: on_lease-to-on_ack
     def on_lease(self, command: Lease) -> Result:
         leased: list[LeasedTask] = []
         expires_at = self.wall_clock() + command.visibility_ms
@@ -49,7 +49,7 @@ class Queue(Broker):
         if self.tasks.pop(command.task, None) is None:
             return Refused("no_such_task")
         return Done()
-    # ANCHOR_END: on_lease-to-on_ack
+# ANCHOR_END: Task-to-Queue
 
 
 if __name__ == "__main__":

@@ -2,6 +2,7 @@
 // by then that the task is done, somebody else gets it.
 //
 // queue_support.ts defines the commands and results, and calls one handler for each request.
+// ANCHOR: imports-to-Queue
 import type { Ack, Enqueue, LeaseCommand, LeasedTask, Result } from "./queue_support.ts";
 import { Broker, serve } from "./queue_support.ts";
 
@@ -25,7 +26,6 @@ class Queue extends Broker {
     return { type: "enqueued", tasks: ids };
   }
 
-  // ANCHOR: onLease-to-onAck
   onLease(command: LeaseCommand): Result {
     const leased: LeasedTask[] = [];
     const expiresAt = this.wallClock() + command.visibilityMs;
@@ -43,7 +43,7 @@ class Queue extends Broker {
     if (!this.tasks.delete(command.task)) return { type: "refused", reason: "no_such_task" };
     return { type: "done" };
   }
-  // ANCHOR_END: onLease-to-onAck
 }
+// ANCHOR_END: imports-to-Queue
 
 serve(Queue);

@@ -57,7 +57,6 @@ class Database : public lab::Node {
  public:
   using Requests = std::variant<Read, Append, Commit, Rollback>;
 
-  // ANCHOR: is_visible-to-may_append
   bool is_visible(const Version& version, const Txn& txn) {
     if (version.writer == txn) return true;
     // Step 1: hide what may still be rolled back.
@@ -78,9 +77,7 @@ class Database : public lab::Node {
       return version.writer == txn || version.writer->is_committed;
     });
   }
-  // ANCHOR_END: is_visible-to-may_append
 
-  // ANCHOR: may_commit-to-has_changed
   bool may_commit([[maybe_unused]] const Txn& txn) {
     // Step 3: commit only what fits a serial order.
     if (txn->has_appended) {
@@ -92,15 +89,12 @@ class Database : public lab::Node {
     return true;
   }
 
-  // ANCHOR: has_changed
   // Since step 2: whether a transaction has committed to the key since the snapshot.
   bool has_changed(const std::string& key, const Txn& txn) {
     return std::ranges::any_of(versions_[key], [&](const Version& version) {
       return version.writer->commit_number > txn->snapshot;
     });
   }
-  // ANCHOR_END: has_changed
-  // ANCHOR_END: may_commit-to-has_changed
 
   Txn begin() {
     Txn txn = std::make_shared<Transaction>();

@@ -75,7 +75,6 @@ class Database(Node):
         # Since step 2: a logical clock, which ticks at each commit.
         self.commits = 0
 
-    # ANCHOR: is_visible-to-may_append
     def is_visible(self, version: Version, txn: Transaction) -> bool:
         if version.writer is txn:
             return True
@@ -96,9 +95,7 @@ class Database(Node):
 
         # A key has one open writer at a time.
         return all(one.writer is txn or one.writer.is_committed for one in self.versions.get(key, []))
-    # ANCHOR_END: is_visible-to-may_append
 
-    # ANCHOR: may_commit-to-has_changed
     def may_commit(self, txn: Transaction) -> bool:
         # Step 3: commit only what fits a serial order.
         if txn.has_appended and any(self.has_changed(key, txn) for key in txn.keys_read):
@@ -106,12 +103,9 @@ class Database(Node):
 
         return True
 
-    # ANCHOR: has_changed
     # Since step 2: whether a transaction has committed to the key since the snapshot.
     def has_changed(self, key: str, txn: Transaction) -> bool:
         return any(one.writer.commit_number > txn.snapshot for one in self.versions.get(key, []))
-    # ANCHOR_END: has_changed
-    # ANCHOR_END: may_commit-to-has_changed
 
     def begin(self) -> Transaction:
         txn = Transaction()

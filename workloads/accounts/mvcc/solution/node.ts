@@ -30,7 +30,6 @@ class Database extends Node<Request, never, Reply> {
   // Since step 2: a logical clock, which ticks at each commit.
   commits = 0;
 
-  // ANCHOR: isVisible-to-mayAppend
   isVisible(version: Version, txn: Transaction): boolean {
     if (version.writer === txn) return true;
     // Step 1: hide what may still be rolled back.
@@ -49,9 +48,7 @@ class Database extends Node<Request, never, Reply> {
     // A key has one open writer at a time.
     return this.versionsOf(key).every(({ writer }) => writer === txn || writer.isCommitted);
   }
-  // ANCHOR_END: isVisible-to-mayAppend
 
-  // ANCHOR: mayCommit-to-hasChanged
   mayCommit(txn: Transaction): boolean {
     // Step 3: commit only what fits a serial order.
     if (txn.hasAppended && [...txn.keysRead].some((key) => this.hasChanged(key, txn))) return false;
@@ -59,13 +56,10 @@ class Database extends Node<Request, never, Reply> {
     return true;
   }
 
-  // ANCHOR: hasChanged
   // Since step 2: whether a transaction has committed to the key since the snapshot.
   hasChanged(key: string, txn: Transaction): boolean {
     return this.versionsOf(key).some(({ writer }) => writer.commitNumber > txn.snapshot);
   }
-  // ANCHOR_END: hasChanged
-  // ANCHOR_END: mayCommit-to-hasChanged
 
   begin(): Transaction {
     const txn = new Transaction();

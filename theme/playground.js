@@ -85,7 +85,12 @@ const startWidget = (() => {
     },
     { rootMargin: '400px' },
   );
-  for (const element of document.querySelectorAll(Object.keys(BUNDLES).join())) observer.observe(element);
+  const widgets = document.querySelectorAll(Object.keys(BUNDLES).join());
+  for (const widget of widgets) observer.observe(widget);
+  // Without web/, every widget says so at once, including those in closed folds.
+  course.isTextOnly.then((isTextOnly) => {
+    if (isTextOnly && location.protocol !== 'file:') for (const one of widgets) building.wait(one, ['web:bundles']);
+  });
 
   const playgrounds = [...document.querySelectorAll('lab-playground')];
   const startLinked = () =>

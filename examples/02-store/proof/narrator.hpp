@@ -31,8 +31,8 @@ class Narrator {
   void note(const sim::Moment& note);
   /// The latest reply on that session.
   sim::OutputId reply_to(core::SessionId session) { return replies_[session]; }
-  /// For a request for `key` that got no reply. It names the nodes that stored the key's latest write
-  /// without acknowledging it to its sender, and rejects an acknowledgment that went elsewhere.
+  /// For a request that got no reply. Names the nodes that stored the key's latest write without
+  /// acknowledging it to its sender, and rejects an acknowledgment that went elsewhere.
   sim::Evidence missing_reply(const std::string& key) const;
 
   sim::Account account(const sim::Finding& finding) const;

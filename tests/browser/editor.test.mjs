@@ -470,7 +470,7 @@ test("a solution's fold opens its own step's whole solution, and keeps the reade
   const key = 'course-answer/raft/node.py';
   await page.addInitScript((name) => localStorage.setItem(name, '# my work'), key);
   const editor = page.locator((await openEditor(site, tabOf(page), 'raft', 'python', 1)).host);
-  await editor.getByLabel('Step').selectOption('1');
+  await editor.getByLabel('Step', { exact: true }).selectOption('1');
   const fold = page.locator('details.solution').first();
   await fold.locator('summary').click();
   assert.match(await fold.innerText(), /\.\/lab exercise solution raft --in python --step 2/);

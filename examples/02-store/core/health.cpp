@@ -53,8 +53,8 @@ std::optional<DiskFault> Store::disk_fault(core::NodeId node) const {
   return found == neighbours_.end() ? std::nullopt : found->second.said.disk_fault;
 }
 
-/// Once any disk is full, an unreachable node does not count: a write that relied on that node would
-/// reach too few replicas, and make its key unreadable.
+/// Once any disk is full, an unreachable node does not count: a write that relied on that node
+/// would reach too few replicas, and make its key unreadable.
 std::uint64_t Store::disks_with_room() const {
   const auto is_full = [&](const core::Peer& node) {
     return node.id == config_.self ? !room_ : disk_fault(node.id) == DiskFault::full;

@@ -63,8 +63,8 @@ void Store::on_write_back(core::NodeId from, const Repair& repair, Ready& ready)
   on_ask(from, {repair.number, entry.key, entry.version}, ready);
 }
 
-/// A lost message would otherwise make a read wait for its whole timeout. So would a write-back that
-/// this node dropped while its disk was busy, which is why the node also asks itself.
+/// A lost message would otherwise make a read wait for its whole timeout. So would a write-back
+/// that this node dropped while its disk was busy, which is why the node also asks itself.
 void Store::retry_reads(Ready& ready) {
   const std::chrono::milliseconds interval(config_.silence_ms);
   for (auto next = operations_.begin(); next != operations_.end();) {

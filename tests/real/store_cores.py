@@ -56,13 +56,13 @@ class Cores:
         for process in self.processes.values():
             process.communicate()
 
-    def start(self, *nodes: int, new_cluster=False):
+    def start(self, *nodes: int, new_cluster=False, **settings):
         for node in nodes:
             disk = self.disks[node]
             disk.incarnation += 1
             self.writes[node], self.syncing[node], self.heartbeats[node] = [], (0, []), {}
             start = {"recovered": disk.stored, "incarnation": str(disk.incarnation), "disk": disk.id}
-            config = CONFIG | {"self": node, "new_cluster": new_cluster}
+            config = CONFIG | {"self": node, "new_cluster": new_cluster} | settings
             self.step(node, {"type": "start", **start}, config=config, seed=str(next(unique)))
 
     def stop(self, *nodes: int):

@@ -55,6 +55,14 @@ class InCpp(unittest.TestCase):
         self.cores.run_until_led_by(3)
         self.assertEqual(self.cores.ask(3, "alps", level="one"), b"peak")
 
+    def test_a_put_changes_nothing_while_one_follower_is_full_and_the_other_is_down(self):
+        self.write(3, "alps", b"lake", "all")
+        self.cores.step(1, FULL)
+        self.cores.stop(2)
+        self.cores.run(FAILOVER_MS)
+        self.assertEqual(self.cores.ask(3, "alps", b"peak"), "no_room")
+        self.assertEqual([self.cores.ask(node, "alps") for node in (1, 3)], [b"lake", b"lake"])
+
     def test_a_leader_with_a_stalled_disk_is_replaced_until_it_recovers(self):
         for disk_ms in (10**9, 3000):
             self.cores.disk_ms[3] = disk_ms
@@ -95,6 +103,15 @@ class InCpp(unittest.TestCase):
         self.write(1, "alps", b"lake")
         until_ms = self.cores.now_ms + 100
         self.cores.drops = lambda *_: self.cores.now_ms < until_ms
+        self.assertEqual(self.cores.ask(1, "alps"), b"lake")
+
+    def test_a_read_repeats_a_write_back_that_its_busy_disk_dropped(self):
+        self.restart(1, max_unsaved_bytes="1000")
+        self.cores.run(1000)
+        self.cores.drops = lambda sender, to, message: message["type"] == "compare"  # only the read can repair
+        self.cores.disk_ms[1] = 300
+        self.write(3, "rome", bytes(1000))
+        self.write(3, "alps", b"lake")
         self.assertEqual(self.cores.ask(1, "alps"), b"lake")
 
     def test_a_new_cluster_starts_above_the_epochs_of_stored_entries(self):

@@ -110,8 +110,9 @@ bool sim::Text<generic::Options>::read(TextReader& in, generic::Options& options
   std::string_view word;
   if (!in.word(word) || word != "options") return in.fail("expected options{...}");
   if (!in.take('{')) return true;
-  TextReader::FieldNames seen;
   while (!in.take('}')) {
+    TextReader::FieldNames
+        seen;  // as with --set, an option may be repeated, and the last one counts
     if (!in.field_name(seen, word)) return false;
     Setting& setting = options.settings.emplace_back(std::string(word), "");
     if (in.rest().starts_with('"') ? !in.text(setting.value) : !in.word(word)) return false;

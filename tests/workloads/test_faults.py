@@ -56,9 +56,9 @@ class Aims(unittest.TestCase):
 
     def test_an_aim_and_the_options_may_have_any_order_and_commas(self) -> None:
         aim = "client 1: aim{times=2, fault=drop}  // the first two"
-        self.assertEqual(notes_after(aim, "timeout_ms = 1000, nodes=2"), list(range(2, 10)))
-        done = simulator("custom", NOTES, "replay", "--seed", "7", *as_seed(aim, "nodes=2 nodes=3"))
-        self.assertRegex(done.stderr, r"repeated field nodes .* Example: options\{")
+        self.assertEqual(notes_after(aim, "nodes=1, timeout_ms = 1000, nodes=2"), list(range(2, 10)))
+        done = simulator("custom", NOTES, "replay", "--seed", "7", *as_seed(aim, "nodes 2"))
+        self.assertRegex(done.stderr, r"expected '=' .* Example: options\{")
 
     def test_a_wrong_aim_is_rejected(self) -> None:
         done = simulator("custom", NOTES, "replay", "--seed", "7", *as_seed("client 1: aim{percent=101}"))

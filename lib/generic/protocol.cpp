@@ -111,8 +111,8 @@ bool sim::Text<generic::Options>::read(TextReader& in, generic::Options& options
   if (!in.word(word) || word != "options") return in.fail("expected options{...}");
   if (!in.take('{')) return true;
   while (!in.take('}')) {
-    TextReader::FieldNames
-        seen;  // as with --set, an option may be repeated, and the last one counts
+    // As with --set, an option may be repeated, and its last value counts.
+    TextReader::FieldNames seen;
     if (!in.field_name(seen, word)) return false;
     Setting& setting = options.settings.emplace_back(std::string(word), "");
     if (in.rest().starts_with('"') ? !in.text(setting.value) : !in.word(word)) return false;

@@ -45,8 +45,8 @@ struct SocketLimits {
   /// is closed if no reply comes within HttpLimits::response_timeout_ms.
   std::uint32_t max_outstanding = 64;
   /// Bytes that a client has not taken. Above the high mark the core is told, and nothing more is
-  /// read from it, until they are below the low mark; beyond the cap it is closed. Replies, and pushes
-  /// in the same turn, do not count toward the cap, because max_outstanding bounds them.
+  /// read from it, until they are below the low mark; beyond the cap it is closed. Replies, and
+  /// pushes in the same turn, do not count toward the cap, because max_outstanding bounds them.
   std::uint32_t send_high_bytes = 256 << 10;
   std::uint32_t send_low_bytes = 64 << 10;
   std::uint32_t send_cap_bytes = 4 << 20;

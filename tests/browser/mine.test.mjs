@@ -39,8 +39,9 @@ const ROWS = {
 const LIST_SOLUTIONS = `
 import json, sys
 from exercises import read_exercises
-print(json.dumps({f"{one.name} {one.step or ''}".strip(): {"system": one.system, "lacks": one.lacks, "files": one.solved()}
-                  for exercise in read_exercises(sys.argv[1]).values() for one in exercise.all_steps() if one.node}))`;
+steps = [one for exercise in read_exercises(sys.argv[1]).values() for one in exercise.all_steps() if one.node]
+print(json.dumps({f"{one.name} {one.step or ''}".strip(): dict(system=one.system, lacks=one.lacks, files=one.solved())
+                  for one in steps}))`;
 
 const solutionsIn = (language) =>
   JSON.parse(execFileSync('python3', ['-Bc', LIST_SOLUTIONS, language], { cwd: 'tools/exercise', maxBuffer: 1 << 26 }));
@@ -84,7 +85,7 @@ for (const [row, [result, afterKill, { also, poison, partition } = {}]] of Objec
 
       await (await submitDefaultForm(page, system)).getByText(result).first().waitFor();
       const curls = printed.match(/^ {2}curl .*/gm) ?? [];
-      if (curls.length > 0 && result === DONE) assert.match((await lab.run(curls.join(';'))).stdout, /204[^]*\n(lake.jpg|hello)$/);
+      if (result === DONE) assert.match((await lab.run(curls.join(';'))).stdout, /204.*\n(lake.jpg|hello)$/s);
       if (poison) await press(page, 'Add a poison photo').then(() => banner(page, poison));
       if (partition) {
         await lab.run(`./lab partition ${partition}`);

@@ -96,7 +96,7 @@ class Clusters(Mistakes):
         cluster.put_until_done(one, "a", "x")
         cluster.peers = all_peers
         two, _ = self.start_some(cluster, 2, 3)
-        two.wait_for_line(f"node 1 at {cluster.address(1)} refuses this node: it is not a member of the cluster. To add")
+        two.wait_for_line(f"{cluster.address(1)} refuses this node: it is not a member of the cluster. To add it")
         one.wait_for_line(f"refused node 2 at {cluster.address(2)}: it is not a member of the cluster")
         self.assertEqual(one.get("a"), b"x")
         self.assertEqual([member["id"] for member in one.cluster()["members"]], [1])

@@ -1,6 +1,7 @@
 # The book calls the fourth system Raft, and its name in commands is consensus. ./lab translates the name before
 # anything else reads the command line.
 # shellcheck shell=bash
+# shellcheck disable=SC2034  # ./lab reads $translated
 
 # with_system_name COMMAND PREVIOUS WORD: sets $translated to WORD, with consensus for raft where that names a system.
 # An exercise is called raft too, so `exercise`, `mutants` and --mine keep the word. So do the flags that take a path.

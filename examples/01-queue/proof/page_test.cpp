@@ -52,7 +52,7 @@ TEST(QueuePage, ImportsOnlyWhatIsServed) {
       EXPECT_EQ(get(file).content_type, "text/javascript; charset=utf-8") << file;
     }
   }
-  EXPECT_EQ(named, 8);
+  EXPECT_EQ(named, 9);
 }
 
 TEST(QueuePage, LoadsNothingFromElsewhere) {

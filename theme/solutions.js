@@ -19,7 +19,7 @@
     const command = make('code', {}, `./lab exercise solution ${editor.getAttribute('name')}${step}`);
     const button = make('button', { type: 'button', onclick: () => showSolutionIn(editor) }, 'Open the whole solution');
     const offer = make('p', {}, button, ' It opens in the editor, in its own tab, so your code stays as it is.');
-    const terminal = make('p', {}, 'To print the whole solution in a terminal, run ', command, '.');
+    const terminal = make('p', {}, 'To print every change to the starter code as a diff, run ', command, '.');
     fold.append(make('div', { className: 'whole-solution' }, offer, terminal));
     course.isTextOnly.then((isTextOnly) => isTextOnly && offer.remove());
   }

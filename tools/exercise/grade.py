@@ -242,7 +242,7 @@ def checked(row: Row, version: Version, folder: Path, options: Options, has_pass
     doubt = ""
     if has_passed and toolchain.may_explain(exercise.language, result, verdict["exception"]):
         doubt = toolchain.advice(exercise.language)
-    elif "in your Problem" in cause and not exercise.wrong:  # no declared wrong answer has tested that Problem
+    elif "your Problem" in cause and not exercise.wrong:  # no declared wrong answer has tested that Problem
         doubt = "the error is in the problem's own code, so fix that and grade again"
     if doubt:
         result, cause = "not-checked", f"{cause}; {doubt}"

@@ -25,6 +25,22 @@ async function experiment(lab, page, title, ...observers) {
   }
 }
 
+/** Runs an experiment until it interrupts a lease, because a worker that stops between two photos holds no lease. */
+async function interruptLease(lab, page, title, worker, observer) {
+  const silence = page.locator(`[data-key="worker ${worker}"]`).getByText('No contact for');
+  const expiry = page.locator('lab-events li').getByText(new RegExp(`${worker}'s lease on .* expired`));
+  for (let attempt = 1, hasExpired = false; !hasExpired; attempt++) {
+    assert.ok(attempt <= 5, `the page never says that ${worker}'s lease expired`);
+    await press(page, 'Add 20 photos');
+    await experiment(lab, page, title, async () => {
+      await silence.waitFor();
+      hasExpired = (await expiry.count()) > 0;
+      if (hasExpired) await observer?.();
+    });
+    await silence.waitFor({ state: 'hidden' });
+  }
+}
+
 async function audit(page, name) {
   const boxOf = (selector) => page.locator(selector).first().boundingBox();
   const [picture, command] = [await boxOf('lab-picture, lab-cluster, #chat'), await boxOf('.command')];
@@ -91,9 +107,7 @@ for (const language of ['C++', 'Python']) {
     await press(page, 'Add a poison photo');
     await event(page, /poison\.jpg.*attempt 3 of 3/);
     await page.getByRole('row', { name: /3 attempts( failed|.*nack).*poison\.jpg/ }).waitFor();
-    await press(page, 'Add 20 photos');
-    await experiment(lab, page, 'Kill a worker', async () => {
-      await event(page, /worker-1's lease on .* expired/);
+    await interruptLease(lab, page, 'Kill a worker', 'worker-1', async () => {
       await headline(page, 'worker-1 is silent. The broker is running, and 2 workers are taking tasks.');
       await page.locator('lab-chart').getByText('worker-1 silent').waitFor();
       await press(page, 'Add 20 photos');
@@ -102,7 +116,7 @@ for (const language of ['C++', 'Python']) {
       await page.locator('lab-chart').getByText(/completed: [1-3]/).waitFor();
       await audit(page, 'queue');
     });
-    await experiment(lab, page, 'Freeze a worker', () => event(page, /worker-2's lease on .* expired/));
+    await interruptLease(lab, page, 'Freeze a worker', 'worker-2');
     await experiment(lab, page, 'Kill the broker', async () => {
       await headline(page, 'The broker is not responding');
       await page.locator('lab-chart').getByText('pending: no data').waitFor();

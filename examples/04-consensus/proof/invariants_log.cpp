@@ -87,14 +87,15 @@ void Invariants::check_first_commit(const Step& step, const Before& before) {
   if (entry.term != raft.current_term()) {
     report(Rule::current_term_commit, step, "committed " + label(entry) + " by counting replicas");
   }
-  // One step can commit a joint configuration, append the final one, and commit more under that.
-  const auto follows_joint = [&] {
-    if (!is_joint(before.members) || is_joint(raft.members())) return false;
-    const Position joint{raft.log().term_at(before.members_index), before.members_index};
-    return is_quorum(before.members, step.rules.disks_with(joint)) &&
-           is_quorum(raft.members(), disks);
+  // One step can append a configuration and then commit under it, if the previous one is committed.
+  const auto has_committed_previous = [&] {
+    if (before.members_index <= before.commit_index) return true;
+    const Position previous{raft.log().term_at(before.members_index), before.members_index};
+    return is_quorum(before.members, step.rules.disks_with(previous));
   };
-  if (!is_quorum(before.members, disks) && !follows_joint()) {
+  const bool has_quorum = is_quorum(before.members, disks) ||
+                          (is_quorum(raft.members(), disks) && has_committed_previous());
+  if (!has_quorum) {
     report(Rule::commit_rule, step,
            "committed " + label(entry) + " when it was durable only on " +
                sim::node_list({disks.begin(), disks.end()}));

@@ -45,7 +45,7 @@ template <class P>
 struct CoreAnswer {
   core::Ready<P> ready;
   std::optional<core::Instant> next_timeout;  // none: it needs no waking
-  std::optional<std::uint64_t> digest;        // of its whole state, for traces
+  std::optional<std::uint64_t> digest;        // allowed by the protocol, and ignored
   std::optional<OutputPlaces> places = {};
 };
 

@@ -110,6 +110,6 @@ sim::Program program(std::uint32_t judged, std::string flags) {
 
 }  // namespace
 
-Harness harness() { return {promises.size(), program, call_process}; }
+Harness harness() { return {promises.size(), program, call_process, serve_calls<Replay>}; }
 
 }  // namespace exercise

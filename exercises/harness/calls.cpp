@@ -2,9 +2,12 @@
 
 #include <unistd.h>
 
+#include <cstdio>
+#include <iostream>
 #include <map>
 #include <memory>
 
+#include "child/answer_lines.hpp"
 #include "child/core_process.hpp"
 
 namespace exercise {
@@ -43,6 +46,18 @@ std::string exchange(const std::string& line) { return own_process().ask(line); 
 
 void reject_reply(const std::string& error, const std::string& line, const std::string& reply) {
   own_process().give_up("returned an invalid result: " + error, line, reply);
+}
+
+int serve_functions(const Functions& functions) {
+  std::FILE* const results = child::reserve_stdout();
+  for (std::string line; std::getline(std::cin, line);) {  // ["NAME",ARGUMENTS]
+    const std::size_t comma = line.find(',');
+    const auto& function = functions.at(line.substr(2, comma - 3));
+    std::fprintf(results, "%s\n",
+                 function(line.substr(comma + 1, line.size() - comma - 2)).c_str());
+    std::fflush(nullptr);
+  }
+  return 0;
 }
 
 }  // namespace exercise

@@ -1,13 +1,17 @@
 // Calls an answer that consists of functions instead of a core. A `Call` is a described struct with
-// the arguments, the function's `name` and its `Result` type. A C++ answer is called directly. Any
-// other gets one JSON line per call, which calls.py or calls.ts serves.
+// the arguments, the function's `name` and its `Result` type. A linked answer is called directly.
+// A process gets one JSON line per call, which calls.py, calls.ts or serve_calls() serves.
 #pragma once
 
+#include <functional>
+#include <map>
 #include <string>
 #include <string_view>
 #include <utility>
 
+#include "child/call_limit.hpp"
 #include "child/prints.hpp"
+#include "core/require.hpp"
 #include "system/cores.hpp"
 #include "wire/json.hpp"
 
@@ -17,7 +21,7 @@ namespace exercise {
 void call_process(const child::Options& process, sys::Host host);
 
 /// Replaces that process, so the next call finds nothing of the earlier ones in memory. It does
-/// nothing for a C++ answer.
+/// nothing for a linked answer.
 void restart_process();
 
 /// Sends a line to that process and returns its reply. Exits if there is none.
@@ -43,6 +47,21 @@ typename Call::Result call(const Call& arguments) {
   auto result = wire::from_json<typename Call::Result>(reply);
   if (!result) reject_reply(result.error().what, line, reply);
   return std::move(*result);
+}
+
+/// By name. Each takes its arguments as JSON, and returns its result as JSON.
+using Functions = std::map<std::string_view, std::function<std::string(std::string_view)>>;
+int serve_functions(const Functions& functions);
+
+/// The other end of call(): serves the linked answer until the input ends. Returns the exit code.
+template <class... Calls>
+int serve_calls() {
+  return serve_functions({{Calls::name, [](std::string_view arguments) {
+                             const auto call = wire::from_json<Calls>(arguments);
+                             core::require(call.has_value(), "the checker sends valid arguments");
+                             const child::TimedCall timed;
+                             return wire::to_json(linked<Calls>()(*call));
+                           }}...});
 }
 
 /// For calls that each replay all earlier events before a new one. The answer then repeats its

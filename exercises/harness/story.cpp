@@ -140,6 +140,20 @@ class PrintsListener final : public testing::EmptyTestEventListener {
   std::string name_;
 };
 
+/// GoogleTest writes its --gtest_output only after the last test, which a crash would prevent. This
+/// also writes it before each test, with a property that says which tests have run.
+class ProgressListener final : public testing::EmptyTestEventListener {
+  void OnTestStart(const testing::TestInfo&) override {
+    testing::Test::RecordProperty("progress", "started");
+    testing::UnitTest& tests = *testing::UnitTest::GetInstance();
+    if (auto* writer = tests.listeners().default_xml_generator())
+      writer->OnTestIterationEnd(tests, 0);
+  }
+  void OnTestEnd(const testing::TestInfo&) override {
+    testing::Test::RecordProperty("progress", "ended");
+  }
+};
+
 }  // namespace
 
 sim::Report& report() { return story().report; }
@@ -235,6 +249,7 @@ void show_prints_in_tests(bool prints_reports) {
   testing::TestEventListener* printer = listeners.Release(listeners.default_result_printer());
   listeners.Append(new PrintsListener(prints_reports));
   listeners.Append(printer);
+  listeners.Append(new ProgressListener);
 }
 
 }  // namespace exercise

@@ -26,6 +26,8 @@ sim::Program program(std::uint32_t judged, std::string flags) {
 
 }  // namespace
 
-Harness harness() { return {club::promises.size(), program, call_process}; }
+Harness harness() {
+  return {club::promises.size(), program, call_process, serve_calls<club::Choose>};
+}
 
 }  // namespace exercise

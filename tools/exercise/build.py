@@ -166,12 +166,13 @@ def make_homes(answers: Sequence[Answer]) -> None:
 
 
 def delete_stale_objects(answer: Answer) -> None:
-    """Ninja compares only times, but a file that was moved, restored or unpacked can be older than its object file."""
+    """Ninja compares only times, but a file that was moved, restored or unpacked can be older than its object file.
+    A graded answer's compiler must also find nothing of the previous answer."""
     for folder, files in answer.compiled_files.items():
         record, digest = folder / "sources.sha256", sources.digest_of(files, answer.folder)
         if not record.exists() or record.read_text() != digest:
             folder.mkdir(parents=True, exist_ok=True)
-            for stale in folder.rglob("*.o"):
+            for stale in [*folder.rglob("*.o"), *folder.rglob("*.o.*"), *folder.glob("mine_*")]:
                 stale.unlink()
             record.write_text(digest)
 
@@ -187,6 +188,7 @@ def keep_programs(answer: Answer, built: list[str]) -> None:
                 fresh.hardlink_to(BUILD / target)
             except OSError:  # some shared file systems have no hard links
                 shutil.copy(BUILD / target, fresh)
+            fresh.chmod(0o755)  # a confined linker cannot do that
             fresh.replace(kept)
 
 
@@ -214,24 +216,34 @@ def compiled(targets: list[str], cores: int) -> tuple[int, str]:
 
 
 def run_tests(command: list[str]) -> Tests:
-    """Raises NoVerdict."""
-    done = limits.run(command)
-    failed = list(dict.fromkeys(re.findall(r"\[  FAILED  \] \w+\.(\w+) \(", done.stdout)))
-    passed = len(re.findall(r"\[       OK \]", done.stdout))
-    tests = Tests(passed, failed, first=first_failure(done.stdout), errors=done.stderr)
-    tests.first_name = "".join(re.findall(r"\[  FAILED  \] (\w+\.\w+) \(", done.stdout)[:1])
-    tests.total = int("".join(re.findall(r"\[==========\] Running (\d+) test", done.stdout)[:1]) or 0)
-    tests.before_checkpoint = "[  FAILED  ] CheckpointStep" in done.stdout
-    if done.returncode != (1 if failed else 0):
+    """The results come from GoogleTest's file, because the output also has the answer's prints. Raises NoVerdict."""
+    with tempfile.NamedTemporaryFile("r", errors="replace") as file:
+        done = limits.run([*command, f"--gtest_output=json:{file.name}"])
+        cases = cases_in(file.read())
+    ended = [case for case in cases if case.get("progress") == "ended" and case["result"] == "COMPLETED"]
+    failed = [case for case in ended if "failures" in case]
+    tests = Tests(len(ended) - len(failed), [case["name"] for case in failed], total=len(cases), errors=done.stderr)
+    tests.first = first_failure(done.stdout)
+    tests.first_name = "{classname}.{name}".format_map(failed[0]) if failed else ""
+    tests.before_checkpoint = any(case["classname"].startswith("CheckpointStep") for case in failed)
+    tests.unfinished = next((case["name"] for case in cases if case.get("progress") == "started"), "")
+    if tests.unfinished or done.returncode != (1 if failed else 0):
         tests.crashed = cause_of_exit(done.returncode, done.stderr)
-        last = re.match(r"\w+\.(\w+)\n(.*)", done.stdout.rpartition("[ RUN      ] ")[2], re.DOTALL)
-        tests.unfinished, tests.story = (last[1], "\n".join(end_of(story_in(last[2])))) if last else ("", "")
+        tests.story = "\n".join(end_of(story_in(done.stdout.rpartition("\n[ RUN      ] ")[2])))
         if done.returncode == -signal.SIGVTALRM and not failed:
             raise limits.NoVerdict(f"the tests reached their limit of {limits.RUN_SECONDS} s of processor time "
                                    f"in {tests.unfinished or 'their setup'}")
-    elif not passed and not failed:
+    elif not ended:
         tests.crashed = "no test ran"
     return tests
+
+
+def cases_in(results: str) -> list[dict]:
+    """Empty if the program ended before or while it wrote them. exercises/harness/story.cpp adds `progress`."""
+    try:
+        return [case for suite in json.loads(results)["testsuites"] for case in suite["testsuite"]]
+    except ValueError:
+        return []
 
 
 def with_place(tests: Tests, command: list[str]) -> Tests:
@@ -269,7 +281,7 @@ def first_failure(words: str) -> str:
     failure = re.search(r"(?m)^(?!\| ).*?([^/\n]*): Failure\n(?:Failed\n)?((?:(?![|\[]|.*: Failure$).+\n){0,8})", words)
     if not failure:
         return ""
-    story = story_in(words[: failure.start()].rpartition("[ RUN      ]")[2])
+    story = story_in(words[: failure.start()].rpartition("\n[ RUN      ]")[2])
     place = [] if failure[2].startswith("expected: ") else [failure[1]]  # our own messages need no C++ line
     return "\n".join([*story, *([""] if story else []), *place, *failure[2].splitlines()])
 

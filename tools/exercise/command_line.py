@@ -87,6 +87,8 @@ def add_grading(one: argparse.ArgumentParser, names: list[str]) -> None:
     add_seeds(one)
     one.add_argument("--timeout", type=int, default=600, metavar="SECONDS", help="per answer; default: %(default)s")
     one.add_argument("--out", type=Path, metavar="DIR", help="a new folder for the results; default: FOLDER/grades-N")
+    one.add_argument("--unconfined", action="store_true",
+                     help="give the answers all your permissions; only for a disposable machine that lacks Landlock")
 
 
 def read_flags(words: list[str], names: list[str], stage_names: list[str]) -> argparse.Namespace:
@@ -118,7 +120,7 @@ def read_flags(words: list[str], names: list[str], stage_names: list[str]) -> ar
     one.add_argument("--json", action="store_true", help="print the result as one line of JSON")
     add_seeds(one)
     add_debugging(add("debug", "step through the failing test or run in gdb, pdb or Node's inspector"))
-    about = "for teachers: check every student's answers. This runs their code with your permissions, in no sandbox"
+    about = "for teachers: check every student's answers, each confined to its own files"
     add_grading(what.add_parser("grade", help=about, description=about), names)
     one = add("hint", "show one of three increasingly specific hints")
     one.add_argument("number", type=int, choices=(1, 2, 3), default=1, nargs="?", help="1, 2 or 3")
@@ -231,7 +233,7 @@ def run(words: list[str]) -> int:
         case "debug":
             return debug.debug(chosen(flags), flags.test, flags.seed, flags.node, flags.vscode)
         case "grade":
-            options = grade.Options(flags.step, flags.seeds, flags.extra_seeds, flags.timeout)
+            options = grade.Options(flags.step, flags.seeds, flags.extra_seeds, flags.timeout, not flags.unconfined)
             return grade.grade(flags.handed_in, [exercises[name] for name in flags.exercises], options, flags.out)
         case "hint":
             return commands.hint(chosen(flags), flags.number)

@@ -4,7 +4,7 @@ import linecache
 import os
 import re
 import subprocess
-from collections.abc import Collection
+from collections.abc import Collection, Sequence
 from pathlib import Path
 from typing import NamedTuple
 from urllib.parse import unquote
@@ -12,6 +12,7 @@ from urllib.parse import unquote
 import commands
 import limits
 import sources
+from answers import Answer
 from stages import ROOT
 
 SHOWN_FRAMES = 3
@@ -22,6 +23,7 @@ STACK = r"(?m)^stack trace:$|KEYBOARD_INTERRUPT: .*"  # from crash_trace.cpp and
 HOST_ERROR = r"(?m)^(?:seed \d+: )?error: (?:the core|your code) (?:`.*?` )?(.*(?:\n  .*)*)"
 DESTROYED = "destroyed at:\n"  # from undefined_behavior.cpp
 DIAGNOSIS = r"(?m)^={20,}$|^AddressSanitizer:|undefined behavior: |^it seems to be in an endless"  # begins a report
+LAST_WORDS = r"(?m)(?:undefined behavior: |^it seems to be in an endless|^it sleeps for|^  what\(\): ).*"  # of C++
 OUR_LINE = r"\| |\[[ =A-Z-]{10}\]|\s*\d+\.\d{6}s "  # of a test's story, GoogleTest or a transcript
 ADVICE = {
     "Cannot find package": "Install that package with npm, or start the name of your own file with ./",
@@ -36,26 +38,31 @@ class Frame(NamedTuple):
     source: str
 
 
-def native_stack(command: list[str]) -> str:
+def native_stack(command: list[str], answer: Answer | None = None) -> str:
     """Runs a C++ program again with exercises/harness/crash_trace.cpp switched on. Returns what its last step printed,
     and then FILE:LINE for each frame of its last stack trace, innermost first. After a use after free, DESTROYED and
-    the frames that freed the memory follow."""
+    the frames that freed the memory follow. A graded `answer` is not in the command's own program."""
     linecache.clearcache()  # --watch checks edited files
     tracing = {"LAB_CRASH_TRACE": "1", "ASAN_OPTIONS": "malloc_context_size=60"}
     done = limits.run(command, environment=os.environ | tracing, stderr=subprocess.STDOUT)
     before, _, trace = done.stdout.rpartition("stack trace:\n")
     last_step = re.split(rf"(?m)^(?:{OUR_LINE}).*", before[-20_000:])[-1]
-    frames, freeing = (source_lines(command[0], one) for one in (trace, last_step.partition(DESTROYED)[2]))
+    program, confining = command[0], []
+    if answer and answer.sandbox:
+        program = str(answer.executable(answer.program))
+        confining = answer.sandbox.for_compiler([Path(program)])
+    frames, freeing = (source_lines(program, one, confining) for one in (trace, last_step.partition(DESTROYED)[2]))
     return f"{re.split(DIAGNOSIS, last_step)[0]}\nstack trace:\n{frames}{DESTROYED}{freeing}"
 
 
-def source_lines(program: str, trace: str) -> str:
+def source_lines(program: str, trace: str, confining: Sequence[str] = ()) -> str:
     """A frame of `trace` has an offset if the program is position-independent, and otherwise an address:
     `program(+0x114f)`, `program[0x40114f]`, or since glibc 2.40 `program() [0x40114f]`."""
     addresses = re.findall(rf"(?m)^{re.escape(program)}[()+\[ ]+(0x[0-9a-f]+)", trace)
     asked = "\n".join(hex(max(0, int(address, 16) - back)) for address in addresses for back in LOOK_BACK_BYTES)
-    found = re.split(r"(?m)^0x\w+\n", subprocess.run(["addr2line", "--addresses", "--inlines", "--exe", program],
-                                                     input=asked, capture_output=True, text=True, check=False).stdout)
+    lines = subprocess.run([*confining, "addr2line", "--addresses", "--inlines", "--exe", program],
+                           input=asked, capture_output=True, text=True, errors="replace", check=False).stdout
+    found = re.split(r"(?m)^0x\w+\n", lines)
     candidates = (found[first : first + len(LOOK_BACK_BYTES)] for first in range(1, len(found), len(LOOK_BACK_BYTES)))
     return "".join(min(nearby, key=is_closing_brace) for nearby in candidates)
 
@@ -74,7 +81,8 @@ def frames_in(stack: str, folder: Path, support: Collection[str] = ()) -> list[F
     named = re.findall(rf'{file}", line (\d+)', stack)[::-1] or re.findall(rf"{file}:(\d+)", unquote(stack))
     frames = []
     for name, number in dict.fromkeys([frame for frame in named if frame[0] not in support] or named):
-        source = sources.text_of(folder / name).split("\n") if (folder / name).is_file() else []
+        is_own = ".." not in name and (folder / name).is_file()  # an answer can print a trace that names any file
+        source = sources.text_of(folder / name).split("\n") if is_own else []
         if 1 <= int(number) <= len(source):
             frames.append(Frame(f"{name}:{number}", source[int(number) - 1].strip()[:100]))
     return frames[:SHOWN_FRAMES]
@@ -103,6 +111,8 @@ def cause(errors: str) -> str:
         return (errors.strip().splitlines() or ["it printed no error"])[-1]
     if host[1].startswith("could not run for "):  # see lib/child/process.cpp
         raise limits.NoVerdict(f"the answer {host[1].splitlines()[0]}")
+    if host[1].startswith("was killed by a signal") and (said := re.findall(LAST_WORDS, errors[: host.start()])):
+        return said[-1].strip()[:400]
     has_stack = re.search(STACK, errors[: host.start()])
     if thrown := exception_in(fatal_stack(errors)):
         return "\n  ".join([thrown, *(advice for sign, advice in ADVICE.items() if sign in thrown)])

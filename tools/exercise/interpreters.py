@@ -8,19 +8,20 @@ import sys
 from collections.abc import Sequence
 from pathlib import Path
 
+from sandbox import Sandbox
 from stages import ROOT
 
 PRELOAD = Path(__file__).resolve().parent / "preload"
 OLDEST_PYTHON = (3, 11)
-# An interpreter starts in half the time with a cache. Colors would hide a stack's lines.
-NODE_ENVIRONMENT = [f"NODE_COMPILE_CACHE={ROOT / '.lab' / 'node-cache'}", "FORCE_COLOR=0"]
-WITH_SUCRASE = ["--require", str(PRELOAD / "sucrase.cjs")]
-RELOADERS = {".py": PRELOAD / "fresh_globals.py", ".ts": PRELOAD / "fresh_globals.cjs"}
+RELOADERS = {".py": "fresh_globals.py", ".ts": "fresh_globals.cjs"}
+IGNORED_FIELDS = "LAB_IGNORED_FIELDS"  # names the file to which preload/preload.cjs appends
 
 
 @functools.cache
 def python() -> str:
     """That of the active virtual or Conda environment, if there is one. ./lab puts its own first on the PATH."""
+    if sandbox := Sandbox.inherited():
+        return sandbox.python
     prefix = os.environ.get("VIRTUAL_ENV") or os.environ.get("CONDA_PREFIX")
     if not prefix:
         return "python3"
@@ -38,17 +39,31 @@ def has_typescript() -> bool:
     return subprocess.run(probe, shell=True, capture_output=True, check=False).returncode == 0
 
 
-def node_load_error(main: Path, flags: Sequence[str] = ()) -> str:
+def preload(sandbox: Sandbox | None) -> Path:
+    return sandbox.copy_of(PRELOAD) if sandbox else PRELOAD
+
+
+def node(environment: Sequence[str], sandbox: Sandbox | None) -> list[str]:
+    """An interpreter starts in half the time with a cache. Colors would hide a stack's lines."""
+    cache = (sandbox.scratch if sandbox else ROOT / ".lab") / "node-cache"
+    environment = [*environment, f"NODE_COMPILE_CACHE={cache}", "FORCE_COLOR=0"]
+    if not sandbox:
+        return ["env", *environment, "node"]
+    ignored_fields = filter(None, [os.environ.get(IGNORED_FIELDS)])
+    return [*sandbox.for_answer(sandbox.node, [*environment, IGNORED_FIELDS], ignored_fields), sandbox.node]
+
+
+def node_load_error(main: Path, flags: Sequence[str], sandbox: Sandbox | None) -> str:
     """Why Node cannot load this file and its imports; empty if it can. None of their code runs, because Node links all
     modules first, and the first module that it then runs exits."""
     probe = f'import "data:text/javascript,process.exit()"; import "{main.absolute().as_uri()}";'
-    done = subprocess.run(["env", *NODE_ENVIRONMENT, "node", *flags, "--input-type=module", "-e", probe],
+    done = subprocess.run([*node([], sandbox), *flags, "--input-type=module", "-e", probe],
                           capture_output=True, text=True, errors="replace", check=False)
     return done.stderr if done.returncode else ""
 
 
-def python_environment(is_core: bool, stray_modules: Sequence[Path]) -> list[str]:
-    path = os.pathsep.join(filter(None, [str(PRELOAD), os.environ.get("PYTHONPATH")]))
+def python_environment(is_core: bool, stray_modules: Sequence[Path], sandbox: Sandbox | None = None) -> list[str]:
+    path = os.pathsep.join(filter(None, [str(preload(sandbox)), None if sandbox else os.environ.get("PYTHONPATH")]))
     environment = [f"PYTHONPATH={path}", "PYTHONUNBUFFERED=1", "PYTHON_COLORS=0"]  # crashes.py reads tracebacks
     environment += ["PYTHONHASHSEED=0"] if is_core else []  # or the order of a set would differ between runs
     environment += [f"LAB_STRAY_MODULES={','.join(one.stem for one in stray_modules)}"] if stray_modules else []
@@ -56,13 +71,13 @@ def python_environment(is_core: bool, stray_modules: Sequence[Path]) -> list[str
 
 
 def command(scripts: Sequence[Path], uses_support: bool, is_core: bool, stray_modules: Sequence[Path],
-            node_flags: Sequence[str]) -> str:
+            node_flags: Sequence[str], sandbox: Sandbox | None) -> str:
     """An answer that uses no support file speaks the line protocol itself, so its output is left alone."""
     environment = ["LAB_ROUTE_PRINTS=1"] if uses_support else []
     if scripts[-1].suffix == ".py":
-        environment += python_environment(is_core, stray_modules)
-        program = [python()]
+        environment += python_environment(is_core, stray_modules, sandbox)
+        program = [*(sandbox.for_answer(python(), environment) if sandbox else ["env", *environment]), python()]
     else:
-        environment += NODE_ENVIRONMENT
-        program = ["node", "--trace-sigint", "--require", str(PRELOAD / "preload.cjs"), *node_flags]
-    return shlex.join(["exec", "env", *environment, *program, *map(str, scripts)])
+        program = [*node(environment, sandbox), "--trace-sigint", "--require", str(preload(sandbox) / "preload.cjs"),
+                   *node_flags]
+    return shlex.join(["exec", *program, *map(str, scripts)])

@@ -21,6 +21,7 @@ import sources
 import waiting
 from answers import Answer
 from editors import TEMPLATES
+from interpreters import IGNORED_FIELDS
 from stages import ROOT
 
 DIAGNOSTICS = json.loads((TEMPLATES / "diagnostics.json").read_text())
@@ -28,7 +29,6 @@ TSC = ROOT / "node_modules" / ".bin" / "tsc"
 TSC_TIMEOUT_S = 60
 SHOWN_LINES = 5
 SHOWN_FIELDS = 20
-IGNORED_FIELDS = "LAB_IGNORED_FIELDS"  # names the file to which preload/preload.cjs appends
 
 
 def warn_of_plain_node(answer: Answer, file: TextIO) -> None:
@@ -52,8 +52,9 @@ def recording_ignored_fields() -> Iterator[None]:
 
 
 def type_errors(answer: Answer, files: list[Path]) -> list[str]:
-    """Uses our options, whatever the answer's tsconfig.json says. A prebuilt package has no compiler."""
-    if answer.exercise.language != "typescript" or not TSC.exists():
+    """Uses our options, whatever the answer's tsconfig.json says. A prebuilt package has no compiler, and a graded
+    answer could make it quote any file."""
+    if answer.exercise.language != "typescript" or not TSC.exists() or answer.sandbox:
         return []
     with tempfile.TemporaryDirectory() as project:
         shutil.copy(TEMPLATES / "node.d.ts.txt", Path(project, "node.d.ts"))

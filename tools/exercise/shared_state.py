@@ -59,5 +59,5 @@ def declares_constant(file: Path, line: int) -> bool:
 
 def variables_of(answer: Answer) -> list[str]:
     if answer.is_compiled:
-        return in_cpp(answer)
+        return [] if answer.sandbox else in_cpp(answer)  # a graded answer's nodes have a process each
     return [] if answer.reloads else in_script(answer)

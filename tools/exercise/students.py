@@ -7,12 +7,13 @@ from collections.abc import Sequence
 from pathlib import Path, PurePath
 
 RESULTS_MARK = ".lab-grades"  # in a folder that `grade` wrote
-CLUTTER = re.compile(r"\..*|__MACOSX|__pycache__|node_modules|venv|Thumbs\.db|desktop\.ini", re.DOTALL)
+CLUTTER = re.compile(r"\..*|__MACOSX|__pycache__|node_modules|venv|Thumbs\.db|desktop\.ini|.*Zone\.Identifier",
+                     re.DOTALL)
 ARCHIVE = re.compile(r"\.(zip|7z|rar|t[gx]z|tar|(tar\.)?(gz|bz2|xz|zst))$", re.IGNORECASE)
 # Moodle exports a folder STUDENT_USER_assignsubmission_KIND, or puts that name and _ before each file.
 MOODLE = re.compile(r"(?P<student>.+?)(_(?P<user>\d+))?_assignsubmission_[a-z]*_?(?P<file>.*)")
-# Blackboard exports ASSIGNMENT_LOGIN_attempt_TIME_FILE, and a receipt without _FILE.
-BLACKBOARD = re.compile(r"(?P<student>.+?)_attempt_\d{4}(-\d+)+(_(?P<file>.+)|\.txt)?")
+# Blackboard exports ASSIGNMENT_LOGIN_attempt_TIME_FILE, and a receipt without _FILE. It translates "attempt".
+BLACKBOARD = re.compile(r"(?P<student>.+?)_[^_\d]+_\d{4}(-\d\d){5}(_(?P<file>.+)|\.txt)?")
 # Canvas exports STUDENT[_LATE]_USER_UPLOAD_FILE, or a page for a typed text or a link. USER and UPLOAD are numbers.
 # With anonymous grading, [LATE_]anon_ID precedes UPLOAD. A short UPLOAD could be part of a date, as in
 # hw_2026_10_ann.zip, so it counts only before the name of a source file or an export.

@@ -4,7 +4,7 @@ channels:
   - conda-forge
   - nodefaults
 dependencies:
-  - python=3.13
+  - python=3.14
   - gxx=14
   - binutils
   - cmake=4
@@ -13,6 +13,7 @@ dependencies:
   - cli11=2.5
   - spdlog=1.17
   - tomlplusplus=3
+  - libseccomp=2
   - gtest=1.17
   - gmock=1.17
   - patch

@@ -5,11 +5,14 @@
 //   PROGRAM --workload NAME core             the linked protocol as a process (lib/node/README.md)
 //
 // `--mine NAME`, `--stage NAME`, `--suspect LINE` and `--set NAME=VALUE` may precede the command.
-// ../answer_options.hpp has two more flags.
+// So may `--problem COMMAND`, a process that has the Problem instead of --core, or `--given COMMAND`,
+// which also runs the nodes that it has a class for. ../answer_options.hpp has two more flags.
 #include <algorithm>
 #include <cstdio>
 #include <cstdlib>
 #include <iostream>
+#include <memory>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -44,6 +47,8 @@ struct Prefix {
   std::string label;
   std::vector<std::string> suspects;
   sim::Settings presets;
+  std::string problem;  // a command
+  bool has_given_nodes = false;
 };
 
 sim::Setting setting_of(std::string_view text) {
@@ -64,6 +69,9 @@ Prefix take_prefix(std::vector<char*>& words) {
       prefix.label = flag == "--mine" ? "my/" + value : value;
     } else if (flag == "--suspect") {
       prefix.suspects.push_back(value);
+    } else if (flag == "--problem" || flag == "--given") {
+      prefix.problem = value;
+      prefix.has_given_nodes = flag == "--given";
     } else if (flag == "--set") {
       prefix.presets.push_back(setting_of(value));
     } else {
@@ -85,6 +93,28 @@ int serve_lines(const generic::Endpoint& endpoint) {
     std::fflush(nullptr);
   }
   return 0;
+}
+
+using Endpoints = std::function<generic::Endpoint()>;
+
+/// A node runs in a `given` process, unless that process fails to start a node of its role.
+Endpoints preferring(const Endpoints& given, const Endpoints& answer) {
+  const auto roles_of_answer = std::make_shared<std::set<std::string>>();
+  return [=]() -> generic::Endpoint {
+    const auto chosen = std::make_shared<generic::Endpoint>();
+    return [=](const std::string& line) {
+      if (*chosen) return (*chosen)(line);
+      const std::string role = lab::Json::parse(line).value_or(lab::Json())["role"].text();
+      if (!roles_of_answer->contains(role)) {
+        *chosen = given();
+        std::string response = (*chosen)(line);
+        if (!response.starts_with(R"({"error")")) return response;
+        roles_of_answer->insert(role);
+      }
+      *chosen = answer();
+      return (*chosen)(line);
+    };
+  };
 }
 
 /// The first seeds and every replay can also catch a dangling reference into the harness's memory.
@@ -146,13 +176,17 @@ int main(int argc, char** argv) {
     return reject("--workload needs one of " + names + "custom");
   }
 
-  std::function<generic::Endpoint()> endpoint = [] {
-    return generic::in_process(exercise::linked_protocol());
-  };
+  Endpoints endpoint = [] { return generic::in_process(exercise::linked_protocol()); };
   auto problem_endpoint = endpoint;
   if (asked.core) {
     sim::shrink_with_less_effort();
     endpoint = generic::in_child_processes(process);
+    if (!prefix.problem.empty()) {
+      process.command = prefix.problem;
+      process.label = "of the problem";
+    }
+    if (prefix.has_given_nodes)
+      endpoint = preferring(generic::in_child_processes(process), endpoint);
     process.can_reload = false;  // a Problem takes an endpoint for each call, hundreds in a run
     problem_endpoint = generic::in_child_processes(process);
   } else {

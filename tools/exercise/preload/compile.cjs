@@ -3,7 +3,7 @@ const { hash } = require("node:crypto");
 const { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } = require("node:fs");
 const { join } = require("node:path");
 
-const CACHE = join(__dirname, "../../../.lab/node-cache/sucrase");
+const CACHE = join(process.env.NODE_COMPILE_CACHE ?? join(__dirname, "../../../.lab/node-cache"), "sucrase");
 
 /**
  * The result is cached, because a check starts many processes and loading Sucrase is slow.

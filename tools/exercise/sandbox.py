@@ -1,0 +1,136 @@
+"""Where `grade` checks an answer, and the commands that confine the answer and its compiler to that place."""
+
+import json
+import os
+import shutil
+import subprocess
+from collections.abc import Iterable, Sequence
+from dataclasses import dataclass
+from pathlib import Path
+
+from exercises import Exercise
+from stages import CPP, ROOT, Broken
+
+LAUNCHER = "tools/confine/confine"  # below the build
+VARIABLE = "LAB_SANDBOX"  # passes a sandbox from `grade` to its checks
+SYSTEM = [Path("/"), Path("/usr"), Path("/usr/local")]
+SYSTEM_FILES = ["/etc/ld.so.cache", "/etc/ssl/openssl.cnf", "/dev/urandom"]
+FOR_SANITIZERS = [f"/proc/self/{name}" for name in ("maps", "environ", "cmdline")]
+HEADERS = ["lib/**/*.hpp", "exercises/harness/**/*.hpp", "examples/*/*.hpp", "examples/*/core/**/*.hpp",
+           "examples/*/proof/*.hpp", "examples/*/programs/*.hpp"]
+PROBE = """import os, sys
+for path in sys.argv[1:]:
+    try:
+        os.open(path, os.O_RDONLY)
+        print(path)
+    except PermissionError:
+        pass"""
+
+
+@dataclass(frozen=True)
+class Sandbox:
+    """Everything that an answer reads is in `folder` or is installed, because Landlock's rules do not work on the
+    files that Docker Desktop shares with a container."""
+
+    folder: Path
+    launcher: str  # empty for --unconfined
+    python: str
+    node: str
+    compiler: str
+
+    @staticmethod
+    def inherited() -> "Sandbox | None":
+        """None unless `grade` started this check."""
+        folder, *programs = json.loads(os.environ.get(VARIABLE, "[null]"))
+        return Sandbox(Path(folder), *programs) if folder else None
+
+    @property
+    def environment(self) -> dict[str, str]:
+        return {VARIABLE: json.dumps([str(self.folder), self.launcher, self.python, self.node, self.compiler])}
+
+    @property
+    def answers(self) -> Path:
+        return self.folder / "answer"
+
+    @property
+    def course(self) -> Path:
+        """Has copies of the course's files that the answer needs, under their usual paths."""
+        return self.folder / "course"
+
+    @property
+    def scratch(self) -> Path:
+        """The answer's working directory."""
+        return self.folder / "scratch"
+
+    def copy_of(self, file: Path) -> Path:
+        return self.course / file.relative_to(ROOT)
+
+    def fill(self, exercise: Exercise) -> None:
+        """Removes all that an earlier answer left. A header that is named like the answer's could be a solution."""
+        shutil.rmtree(self.folder)
+        for folder in (self.scratch, self.answers / exercise.name / "__pycache__"):
+            folder.mkdir(parents=True)
+        files = list(ROOT.glob("tools/exercise/preload/*.*"))
+        if exercise.language == CPP:
+            files = [*(file for pattern in HEADERS for file in ROOT.glob(pattern)), *exercise.folder.glob("*.hpp"),
+                     exercise.binding, ROOT / "exercises/harness/compile-answer"]
+        for file in files:
+            if file.name not in exercise.files:
+                self.copy_of(file).parent.mkdir(parents=True, exist_ok=True)
+                shutil.copy(file, self.copy_of(file))
+
+    def confining(self, reads: Iterable[Path | str], writes: Iterable[Path | str], variables: Iterable[str],
+                  *options: str) -> list[str]:
+        """The words before a command. A variable is NAME=VALUE, or the NAME of one to inherit."""
+        variables = [f"TMPDIR={self.scratch}", "LAB_GRADED=1", *variables]
+        if not self.launcher:
+            return ["env", *(variable for variable in variables if "=" in variable)]
+        values = {"--read": [self.answers, self.course, *SYSTEM_FILES, *reads],
+                  "--write": [self.scratch, "/dev/null", *writes], "--env": variables}
+        return [self.launcher, *options,
+                *(word for option in values for value in values[option] for word in (option, str(value))), "--"]
+
+    def for_answer(self, program: str, variables: Sequence[str], writes: Iterable[Path | str] = ()) -> list[str]:
+        """The words before an interpreter or a compiled answer."""
+        if program == self.node:
+            reads = [*below(SYSTEM, "lib*"), ROOT / "node_modules"]
+        else:
+            reads = below(prefixes_of(program if program == self.python else self.compiler), "lib*", "pyvenv.cfg")
+        writes = [*self.answers.glob("*/__pycache__"), *writes]
+        return ["env", "-C", str(self.scratch), *self.confining([program, *FOR_SANITIZERS, *reads], writes, variables)]
+
+    def for_compiler(self, reads: Iterable[Path] = (), writes: Iterable[Path] = ()) -> list[str]:
+        """The words before the compiler, or before any other tool that reads what it wrote."""
+        installed = below(prefixes_of(self.compiler), "bin", "include", "lib*", "*-linux-*")
+        variables = ["PATH", "CCACHE_DISABLE=1", f"LAB_ROOT={ROOT}", f"LAB_COPIES={self.course}"]
+        return self.confining([*installed, *reads], writes, variables, "--spawn")
+
+    def prove(self, private: Sequence[Path]) -> None:
+        """Raises Broken unless a program runs, and can read its own file but no marker and no `private` path."""
+        own, marker = self.answers / "own", self.folder / "marker"
+        self.answers.mkdir()
+        own.touch()
+        marker.touch()
+        words = self.for_compiler([self.python, *below(prefixes_of(self.python), "lib*", "pyvenv.cfg")])
+        done = subprocess.run([*words, self.python, "-I", "-c", PROBE, own, marker, *private],
+                              capture_output=True, text=True, errors="replace", check=False)
+        readable = done.stdout.splitlines()
+        if done.returncode or readable[:1] != [str(own)]:
+            raise cannot_confine(done.stderr.strip() or "a confined program cannot read its own files")
+        if readable[1:]:
+            raise cannot_confine(f"a confined program could read {readable[1]}")
+
+
+def cannot_confine(why: str) -> Broken:
+    return Broken(f"nothing was graded, because answers cannot be confined here: {why}\n"
+                  "     Use Linux 5.13 or newer with Landlock, and keep the course and the answers outside /usr.\n"
+                  "     On a disposable machine that holds nothing else, you can add --unconfined.")
+
+
+def prefixes_of(program: str) -> list[Path]:
+    """Where it and the system's libraries are installed. A virtual environment's Python is a link to another."""
+    return [*SYSTEM, *(path.parents[1] for path in (Path(program), Path(program).resolve()) if program)]
+
+
+def below(prefixes: Iterable[Path], *patterns: str) -> list[Path]:
+    return sorted({path for prefix in prefixes for pattern in patterns for path in prefix.glob(pattern)})

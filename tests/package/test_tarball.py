@@ -87,6 +87,8 @@ class OnDebian:
                 box.run("./lab exercise check two-answers")
         box.run("echo 'enum Role { Leader }' >>my/two-answers/ballots.ts")
         self.assertIn("plain `node` will not run it", box.run("./lab exercise check two-answers"))
+        box.run("mkdir -p handed-in/ann && cp my/two-answers/ballots.ts handed-in/ann")
+        self.assertRegex(box.run("./lab exercise grade handed-in two-answers"), "ann +two-answers +passed")
         box.run("./lab up queue --mine retry --detach && ./lab down")
         box.run("./lab replay queue --seed 1 --until 1s --open && test -s .lab/replay.html")
         box.run("./lab maelstrom test -w echo --time-limit 1 --bin tests/maelstrom/nodes/glomers.py && "

@@ -65,9 +65,15 @@ class Sandbox:
     def copy_of(self, file: Path) -> Path:
         return self.course / file.relative_to(ROOT)
 
+    def clear(self) -> None:
+        """An answer may leave folders without permissions, or too deep for shutil.rmtree."""
+        if entries := list(self.folder.iterdir()):
+            subprocess.run(["chmod", "-R", "u+rwx", *entries], check=False)
+            subprocess.run(["rm", "-rf", *entries], check=False)
+
     def fill(self, exercise: Exercise) -> None:
-        """Removes all that an earlier answer left. A header that is named like the answer's could be a solution."""
-        shutil.rmtree(self.folder)
+        """Prepares it for the next answer. A header that is named like the answer's could be a solution."""
+        self.clear()
         for folder in (self.scratch, self.answers / exercise.name / "__pycache__"):
             folder.mkdir(parents=True)
         files = list(ROOT.glob("tools/exercise/preload/*.*"))

@@ -4,6 +4,7 @@ import ast
 import importlib.machinery
 import importlib.util
 import io
+import json
 import os
 import signal
 import subprocess
@@ -78,11 +79,13 @@ class Words(TestCase):
         words = "".join(f"line {number}\n" for number in range(30))
         self.assertEqual(build.first_error(words).splitlines()[0], "line 20")
 
-    def test_unit_tests_are_counted(self):
-        said = ("echo '[       OK ] Queue.A (0 ms)'; echo '[  FAILED  ] Queue.B (0 ms)';"
-                "echo '[  FAILED  ] Queue.B'; exit 1")
+    def test_unit_tests_are_counted_from_their_results_and_not_from_prints(self):
+        cases = [{"name": "A", "progress": "ended"}, {"name": "B", "progress": "ended", "failures": [{}]},
+                 {"name": "C", "progress": "started"}, {"name": "D"}]
+        results = {"testsuites": [{"testsuite": [case | {"classname": "Q", "result": "COMPLETED"} for case in cases]}]}
+        said = f"echo '[       OK ] Q.B (0 ms)'; echo '{json.dumps(results)}' >\"${{1#*json:}}\"; exit 1"
         tests = self.with_program(said, build.run_tests)
-        self.assertEqual((tests.passed, tests.failed, tests.crashed), (1, ["B"], ""))
+        self.assertEqual((tests.passed, tests.failed, tests.unfinished, tests.total), (1, ["B"], "C", 4))
 
     def test_the_first_failure_is_told_with_its_place(self):
         words = ("[ RUN      ] Queue.B\n../my/x/queue_test.cpp:7: Failure\nExpected: one\n  Which is: two\n"
@@ -102,7 +105,7 @@ class Words(TestCase):
         self.assertFalse(tests.good)
 
     def test_a_program_that_runs_no_test_or_exits_midway_does_not_pass(self):
-        for script in ("exit 0", "echo '[       OK ] Queue.A (0 ms)'; exit 1"):
+        for script in ("exit 0", "echo '[       OK ] Queue.A (0 ms)'"):
             self.assertFalse(self.with_program(script, build.run_tests).good)
 
     def test_a_campaign_is_read(self):

@@ -33,6 +33,7 @@ Demand::Demand(const Space& space, const std::vector<Step>& steps, bool is_plain
     if (step.leaves != no_state) states = std::max(states, step.leaves + 1);
   }
   must_find_.resize(states);
+  needed_until_.resize(states, core::Instant::min());
   sources_.resize(states);
   core::Instant last = core::Instant::min();
   for (const Index i : by_call(steps)) {
@@ -41,7 +42,10 @@ Demand::Demand(const Space& space, const std::vector<Step>& steps, bool is_plain
       needers_.push_back(i);
       last = std::max(last, step.returned.value_or(never));
       returned_by_then_.push_back(last);
-      if (!step.is_pending()) ++must_find_[step.needs];
+      if (!step.is_pending()) {
+        ++must_find_[step.needs];
+        needed_until_[step.needs] = std::max(needed_until_[step.needs], *step.returned);
+      }
     }
     if (step.leaves != no_state && !step.reads) ++sources_[step.leaves];
   }

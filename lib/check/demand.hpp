@@ -30,6 +30,9 @@ class Demand {
   /// plain changes.
   bool is_lost(StateId state) const;
 
+  /// The last return of an operation that must find `state`.
+  core::Instant needed_until(StateId state) const { return needed_until_[state]; }
+
  private:
   std::vector<core::Instant> horizons() const;
   void find_readers(Index change, core::Instant horizon);
@@ -43,6 +46,7 @@ class Demand {
   std::vector<std::vector<Index>> readers_;      // of each change, by time of call
   std::vector<bool> has_many_readers_;           // too many to list
   std::vector<std::uint64_t> must_find_;         // of each state: operations that are not pending
+  std::vector<core::Instant> needed_until_;      // of each state
   std::vector<std::uint64_t> sources_;           // of each state
 };
 

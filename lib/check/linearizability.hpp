@@ -21,6 +21,7 @@ struct Result {
   Verdict verdict = Verdict::linearizable;
   std::string key;                   // of the object that is not linearizable, or undecided
   std::uint64_t configurations = 0;  // that were looked at
+  Progress progress = {};            // on that object
 };
 
 /// The operations of each key, in the order of `history`.
@@ -46,6 +47,7 @@ Result check_object(const History<M>& history, const Bounds& bounds) {
   Result result;
   result.verdict = search.run(bounds);
   result.configurations = search.turns();
+  result.progress = search.progress();
   return result;
 }
 
@@ -62,6 +64,7 @@ Result check_linearizable(const History<M>& history, const Bounds& bounds = {}) 
     if (one.verdict == Verdict::not_linearizable || all.verdict == Verdict::linearizable) {
       all.verdict = one.verdict;
       all.key = key;
+      all.progress = one.progress;
     }
     if (one.verdict == Verdict::not_linearizable) break;
   }

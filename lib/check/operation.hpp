@@ -42,6 +42,8 @@ struct Bounds {
   std::uint64_t configurations = 5'000'000;
   /// Asked now and then; false ends the search. A command looks at its clock here.
   std::function<bool()> go_on;
+
+  bool allows_more() const { return !go_on || go_on(); }
 };
 
 }  // namespace check

@@ -11,6 +11,7 @@ namespace check {
 namespace {
 
 constexpr std::uint64_t turns_between_questions = 256;
+constexpr std::uint64_t most_rounds = 32;  // of without_idle()
 
 }  // namespace
 
@@ -44,13 +45,18 @@ std::vector<Step> without_idle(const Space& space, std::vector<Step> steps) {
   if (!space.has_hints()) return steps;
   std::erase_if(steps, [](const Step& step) { return step.reads && step.is_pending(); });
   // Leaving one out may make another idle: what it needed is needed by nobody else.
-  for (std::uint64_t before = 0; before != steps.size();) {
+  // Along a chain of compare-and-sets that would go on for a round each, so the rounds are limited.
+  for (std::uint64_t round = 0, before = 0; round < most_rounds && before != steps.size();
+       ++round) {
     before = steps.size();
     const std::vector<StateId> needed = last_needed(space, steps);
     std::erase_if(steps, [&](const Step& step) {
-      return step.is_pending() && std::ranges::none_of(needed, [&](StateId state) {
-               return space.shows(step.operation, state);
-             });
+      if (!step.is_pending()) return false;
+      const auto shows = [&](StateId state) { return space.shows(step.operation, state); };
+      if (step.leaves == no_state) return std::ranges::none_of(needed, shows);
+      const auto next = std::ranges::lower_bound(
+          needed, step.leaves, [&](StateId a, StateId b) { return space.is_less(a, b); });
+      return next == needed.end() || !shows(*next);
     });
   }
   return steps;
@@ -92,7 +98,7 @@ Search::Search(Space& space, std::vector<Step> steps, StateId initial)
 
 Verdict Search::run(const Bounds& bounds) {
   while (verdict_ == Verdict::undecided && turns_ < bounds.configurations) {
-    if (turns_ % turns_between_questions == 0 && bounds.go_on && !bounds.go_on()) break;
+    if (turns_ % turns_between_questions == 0 && !bounds.allows_more()) break;
     ++turns_;
     if (std::exchange(has_arrived_, false)) {
       arrive();
@@ -110,7 +116,10 @@ void Search::arrive() {
     return;
   }
   close_chapter();
-  if (is_hopeless() || !is_new()) return;
+  progress_.reached = std::max(progress_.reached, timeline_.first_return());
+  const std::optional<core::Instant> hopeless = hopeless_for();
+  progress_.blocked = std::max(progress_.blocked, hopeless.value_or(progress_.reached));
+  if (hopeless || !is_new()) return;
   Fork fork;
   fork.parent = fork_;
   fork.state = state_;

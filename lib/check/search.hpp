@@ -38,6 +38,12 @@
 
 namespace check {
 
+/// Where a search got stuck.
+struct Progress {
+  core::Instant reached = core::Instant::min();  // an order explains all that returned before it
+  core::Instant blocked = core::Instant::min();  // the last return that ruled out a choice
+};
+
 class Search {
  public:
   /// `space` must outlive the search.
@@ -48,6 +54,8 @@ class Search {
 
   /// Configurations that were looked at.
   std::uint64_t turns() const { return turns_; }
+
+  const Progress& progress() const { return progress_; }
 
  private:
   static constexpr std::uint32_t no_fork = UINT32_MAX;
@@ -94,8 +102,8 @@ class Search {
   void cover_before(Index overwriting);
   void put_back_until(std::uint64_t taken);
 
-  bool is_hopeless();
-  bool is_hopeless_soon();
+  std::optional<core::Instant> hopeless_for();
+  std::optional<core::Instant> hopeless_soon_for();
   bool finds_its_state(Index needer, core::Instant by);
   bool must_replace(Index operation) const;
   core::Instant first_overwrite(Index change) const;
@@ -133,6 +141,7 @@ class Search {
   bool has_arrived_ = true;  // somewhere that was not looked at
   Verdict verdict_ = Verdict::undecided;
   std::uint64_t turns_ = 0;
+  Progress progress_;
 };
 
 /// Whether no change adds to what was there.

@@ -12,21 +12,25 @@ constexpr std::uint64_t horizon = 256;
 
 }  // namespace
 
-bool Search::is_hopeless() {
+/// The return of an operation that cannot find its state on this way, if there is one.
+std::optional<core::Instant> Search::hopeless_for() {
   const std::uint64_t since = fork_ == no_fork ? 0 : forks_[fork_].taken;
   if (is_plain_) {
     // Which states were left behind since the last fork?
     const auto is_lost = [&](StateId state) { return state != state_ && demand_.is_lost(state); };
-    if (fork_ != no_fork && is_lost(forks_[fork_].state)) return true;
+    if (fork_ != no_fork && is_lost(forks_[fork_].state)) {
+      return demand_.needed_until(forks_[fork_].state);
+    }
     for (std::uint64_t i = since; i < taken_.size(); ++i) {
-      if (is_lost(steps_[taken_[i].choice.operation].leaves)) return true;
+      const StateId left = steps_[taken_[i].choice.operation].leaves;
+      if (is_lost(left)) return demand_.needed_until(left);
     }
   }
-  return is_hopeless_soon();
+  return hopeless_soon_for();
 }
 
 /// Goes through the next calls and returns: does everyone who returns find the state it needs?
-bool Search::is_hopeless_soon() {
+std::optional<core::Instant> Search::hopeless_soon_for() {
   ++look_aheads_;
   left_in_look_ahead_.clear();
   std::uint64_t events = 0;
@@ -35,7 +39,9 @@ bool Search::is_hopeless_soon() {
     const Index operation = timeline_.operation(at);
     const Step& step = steps_[operation];
     if (timeline_.is_return(at)) {
-      if (step.needs != no_state && !finds_its_state(operation, timeline_.when(at))) return true;
+      if (step.needs != no_state && !finds_its_state(operation, timeline_.when(at))) {
+        return step.returned;
+      }
     } else if (!step.reads && step.leaves != no_state) {
       if (seen_in_look_ahead_.size() <= step.leaves) seen_in_look_ahead_.resize(step.leaves + 1);
       if (seen_in_look_ahead_[step.leaves] != look_aheads_) {
@@ -44,7 +50,7 @@ bool Search::is_hopeless_soon() {
       seen_in_look_ahead_[step.leaves] = look_aheads_;
     }
   }
-  return false;
+  return std::nullopt;
 }
 
 /// Whether the present state is what `needer` needs, or may become it, or what an operation leaves

@@ -14,6 +14,10 @@ namespace linearize {
 
 using Finds = std::set<check::Value>;
 
+// Each candidate takes a check of the whole history.
+constexpr std::uint64_t most_finds = 32;
+constexpr std::uint64_t most_checked = 20'000;  // operations, for all candidates together
+
 /// All that was asked until `last` was answered, which stands at the end. What was not answered by
 /// then may have happened or not.
 template <class M>
@@ -41,7 +45,7 @@ core::Instant last_replaced(const check::History<M>& object, const check::Operat
   return last;
 }
 
-/// Empty if `last` is no read, or if that cannot be told.
+/// Empty if `last` is no read, or if that cannot be told quickly.
 template <class M>
 Finds possible_finds(const check::History<M>& object, std::uint64_t last,
                      const check::Bounds& bounds) {
@@ -56,6 +60,7 @@ Finds possible_finds(const check::History<M>& object, std::uint64_t last,
     if (!left) return {};  // it added to what was there, whatever that was
     finds.insert(*left);
   }
+  if (finds.size() > most_finds || finds.size() * object.size() > most_checked) return {};
   check::History<M> history = history_until(object, last);
   bool is_known = true;
   std::erase_if(finds, [&](const auto& find) {

@@ -271,7 +271,8 @@ struct Conventions {
   bool has_keys_in_values = false;  // [key value], as jepsen.independent writes them
 };
 
-std::expected<Conventions, std::string> conventions_of(std::string_view text) {
+std::expected<Conventions, std::string> conventions_of(std::string_view text,
+                                                       const auto& read_all) {
   Conventions found;
   const bool in_edn = is_edn(text);
   const auto inspect = [&](JsonValue event, Place) -> std::expected<void, std::string> {
@@ -293,21 +294,28 @@ std::expected<Conventions, std::string> conventions_of(std::string_view text) {
     found.has_keys_in_values |= is_read || is_keyed_cas;
     return {};
   };
-  if (const auto read = read_events(text, inspect); !read) return std::unexpected(read.error());
+  if (const auto read = read_all(inspect); !read) return std::unexpected(read.error());
   return found;
 }
 
 }  // namespace
 
 std::expected<std::vector<Entry>, std::string> read_history(std::string_view content,
-                                                            ModelName model) {
+                                                            ModelName model,
+                                                            const std::function<bool()>& go_on) {
   const auto text = wire::file_text(content);
   if (!text) return std::unexpected(concat(text.error(), "."));
-  const auto conventions = conventions_of(*text);
+  const auto read_all = [&](const TakeValue& take) {
+    return read_events(*text, [&](JsonValue event, Place place) {
+      return !go_on || go_on() ? take(std::move(event), place)
+                               : std::unexpected("reading was stopped");
+    });
+  };
+  const auto conventions = conventions_of(*text, read_all);
   if (!conventions) return std::unexpected(conventions.error() + ".");
   HistoryReader reader(model);
   std::int64_t position = 0;
-  const auto read = read_events(*text, [&](JsonValue event, Place place) {
+  const auto read = read_all([&](JsonValue event, Place place) {
     JsonObject added;  // these come first, so they replace the event's own
     if (!conventions->has_times) added.push_back({"time", {++position}});
     if (wire::JsonArray* pair = pair_in(event); pair && conventions->has_keys_in_values) {

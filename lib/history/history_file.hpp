@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <expected>
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -38,9 +39,9 @@ struct Entry {
 /// A lock is a register that holds its owner's process: acquiring and releasing are both a cas.
 enum class ModelName : std::uint8_t { reg, cas, kv, lock };
 
-/// The error names the line, what is wrong, and what to do.
-std::expected<std::vector<Entry>, std::string> read_history(std::string_view content,
-                                                            ModelName model);
+/// The error names the line, what is wrong, and what to do. It also fails once `go_on` is false.
+std::expected<std::vector<Entry>, std::string> read_history(
+    std::string_view content, ModelName model, const std::function<bool()>& go_on = {});
 
 /// The value of --initial.
 std::expected<Value, std::string> read_initial(std::string_view json, ModelName model);

@@ -2,8 +2,10 @@
 
 #include <limits>
 #include <map>
+#include <ranges>
 #include <set>
 
+#include "svg.hpp"
 #include "tell.hpp"
 
 namespace linearize {
@@ -15,7 +17,8 @@ using Finding = std::optional<Counterexample>;
 bool precedes(const Entry& a, const Entry& b) { return a.is_answered && a.returned < b.called; }
 
 bool all_precede(const Entries& entries, const Entry& later) {
-  return std::ranges::all_of(entries, [&](const Entry* one) { return precedes(*one, later); });
+  return std::ranges::all_of(entries | std::views::reverse,  // an exception is usually late
+                             [&](const Entry* one) { return precedes(*one, later); });
 }
 
 bool overwrites(const Entry& one) {
@@ -290,13 +293,22 @@ class Diagnosis {
 
 }  // namespace
 
-Counterexample find_problem(const Entries& of_key, const Entries& shrunk, ModelName model) {
-  const Diagnosis diagnosis(of_key, *shrunk.back(), model);
-  Counterexample found = diagnosis.find(shrunk).value_or(Counterexample{
-      "the last operation below contradicts the others", {shrunk.begin(), shrunk.end() - 1}});
+Counterexample find_problem(const Entries& of_key, const Entry& last,
+                            const std::function<Entries()>& shrink, ModelName model) {
+  const Diagnosis diagnosis(of_key, last, model);
+  Finding finding = diagnosis.find({});
+  if (!finding) {
+    const Entries shrunk = shrink();
+    finding = diagnosis.find(shrunk).value_or(Counterexample{
+        "the last operation below contradicts the others", {shrunk.begin(), shrunk.end() - 1}});
+  }
+  Counterexample found = std::move(*finding);
   diagnosis.add_suspects(found);
-  std::ranges::stable_sort(found.evidence, {}, &Entry::called);
-  found.evidence.push_back(shrunk.back());
+  Entries& evidence = found.evidence;
+  std::ranges::stable_sort(evidence, {}, &Entry::called);
+  evidence.push_back(&last);
+  found.omitted = evidence.size() - std::min(evidence.size(), Svg::most_rows);
+  evidence.erase(evidence.begin(), evidence.begin() + static_cast<std::ptrdiff_t>(found.omitted));
   return found;
 }
 

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <algorithm>
+#include <functional>
 #include <iterator>
 
 #include "history_file.hpp"
@@ -23,11 +24,13 @@ struct Counterexample {
   std::string problem;  // in words
   Entries evidence;     // by time of call, except that the unexplained operation is last
   const Entry* holder =
-      nullptr;  // the acquisition in the evidence whose lock was never released in time
+      nullptr;              // the acquisition in the evidence whose lock was never released in time
+  std::size_t omitted = 0;  // earlier operations of the evidence
 };
 
-/// `of_key` includes failed operations. `shrunk` is the search's own counterexample, which is the
-/// evidence if no shorter argument applies.
-Counterexample find_problem(const Entries& of_key, const Entries& shrunk, ModelName model);
+/// `of_key` includes failed operations. `shrink` gives the search's own counterexample, which ends
+/// with `last`. That is slow, so it is called only if no shorter argument applies.
+Counterexample find_problem(const Entries& of_key, const Entry& last,
+                            const std::function<Entries()>& shrink, ModelName model);
 
 }  // namespace linearize

@@ -53,7 +53,9 @@ TEST(Counterexample, NoProblemIsNamedInACorrectHistory) {
           return &one != last && one.is_answered && one.returned <= last->returned;
         });
         until.push_back(last);
-        ASSERT_EQ(find_problem(all, until, model).problem,
+        ASSERT_EQ(find_problem(
+                      all, *last, [&] { return until; }, model)
+                      .problem,
                   "the last operation below contradicts the others")
             << "seed " << seed;
       }

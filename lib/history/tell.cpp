@@ -150,6 +150,10 @@ std::int64_t held_until(const Entries& evidence) {
   return until;
 }
 
+std::string omission(const Counterexample& found) {
+  return concat("Earlier operations left out: ", with_commas(found.omitted));
+}
+
 /// The calls and returns are evenly spaced, because only their order matters, and to scale a gap of
 /// microseconds would look like an overlap.
 std::string timeline_of(const Counterexample& found, const std::vector<Value>& possible,
@@ -161,10 +165,8 @@ std::string timeline_of(const Counterexample& found, const std::vector<Value>& p
     svg.paragraph(
         concat("The read in red could only have returned ", list_of(possible, model), "."));
   svg.y += 10;
-  const std::size_t left_out =
-      found.evidence.size() - std::min(found.evidence.size(), Svg::most_rows);
-  if (left_out > 0) svg.paragraph(concat("Earlier operations left out: ", left_out), "quiet");
-  const auto rows = std::span(found.evidence).subspan(left_out);
+  if (found.omitted > 0) svg.paragraph(omission(found), "quiet");
+  const Entries& rows = found.evidence;
   const TimeFormat times(found.evidence);
   const std::set<std::int64_t> moments = moments_of(rows);
   const auto x_of = [&](std::int64_t time) {
@@ -235,6 +237,7 @@ Report tell(const Counterexample& found, const std::vector<Value>& possible,
                  possible.empty() ? "" : ": it could only have found " + list_of(possible, model),
                  ".\nThe evidence, from ", with_commas(operations_of_key),
                  operations_of_key == 1 ? " operation" : " operations", " on it:\n",
+                 found.omitted > 0 ? concat("  ", omission(found), "\n") : "",
                  table_of(found.evidence, model)),
           concat(R"(,"key":)", last.key.empty() ? "null" : last.key, R"(,"problem":)",
                  wire::json_quoted(found.problem), R"(,"counterexample":)",

@@ -19,12 +19,25 @@ namespace linearize {
 
 namespace {
 
-check::Bounds bounds_of(const Options& options) {
-  const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(options.timeout_s);
-  check::Bounds bounds;
-  bounds.go_on = [deadline] { return std::chrono::steady_clock::now() < deadline; };
-  return bounds;
+constexpr std::chrono::seconds min_details(5);
+
+using Clock = std::chrono::steady_clock;
+
+check::Bounds until(Clock::time_point deadline) {
+  return {.go_on = [deadline] { return Clock::now() < deadline; }};
 }
+
+/// The options of a check that has begun.
+struct Run : Options {
+  Clock::time_point start = Clock::now();
+  Clock::time_point deadline = start + std::chrono::seconds(timeout_s);
+
+  /// Improving an explanation may take as long as everything before it, or a few seconds.
+  check::Bounds for_details() const {
+    const Clock::time_point now = Clock::now();
+    return until(std::min(deadline, now + std::max<Clock::duration>(now - start, min_details)));
+  }
+};
 
 template <class M>
 typename M::Action action_of(const Entry& entry) {
@@ -65,21 +78,37 @@ std::uint64_t count_operations(const Entries& entries) {
 }
 
 template <class M>
-Report explain(const Entries& of_key, ModelName model, const Options& options) {
+Report explain(const Entries& of_key, const check::Result& result, ModelName model,
+               const Run& options) {
   options.progress("Shrinking the counterexample");
   const Entries checked = without_failed(of_key);
   const check::History<M> object = history_of<M>(checked);
-  const check::Bounds bounds = bounds_of(options);
-  const check::Offence offence = check::find_offence<M>(object, bounds);
-  Entries shrunk;
-  for (const std::uint64_t i : offence) shrunk.push_back(checked[i]);
+  check::OffenceSearch<M> search(object);
+  if (!search.locate(result.progress, until(options.deadline))) {
+    const std::string problem =
+        concat("no order explains ", name_of_object(result.key, model), " up to ",
+               checked[search.last()]->location.text(),
+               ", but the search reached its limit before it found the operation to blame");
+    return {Status::violated,
+            concat("not linearizable\nProblem: ", problem,
+                   ".\nRaise --timeout, or check a shorter history.\n"),
+            concat(R"(,"key":)", result.key.empty() ? "null" : result.key, R"(,"problem":)",
+                   wire::json_quoted(problem), R"(,"counterexample":[])")};
+  }
+  const check::Bounds bounds = options.for_details();
+  const auto shrink = [&] {
+    Entries shrunk;
+    for (const std::uint64_t i : search.shrink(bounds)) shrunk.push_back(checked[i]);
+    return shrunk;
+  };
+  const Counterexample found = find_problem(of_key, *checked[search.last()], shrink, model);
   std::vector<Value> possible;
-  for (const auto& value : possible_finds<M>(object, offence.back(), bounds))
+  for (const auto& value : possible_finds<M>(object, search.last(), bounds))
     possible.push_back(value.text);
   const std::string source = concat(options.file_name, ", checked with --model ", options.model,
                                     options.initial ? " --initial " + *options.initial : "");
   const Entries recorded = matching(of_key, [](const Entry& one) { return !one.is_initial(); });
-  return tell(find_problem(of_key, shrunk, model), possible, recorded.size(), model, source);
+  return tell(found, possible, recorded.size(), model, source);
 }
 
 /// Only a read or a compare-and-set can contradict an order.
@@ -102,9 +131,9 @@ std::string missing_evidence(const std::vector<Entry>& entries, const Value& ini
 }
 
 template <class M>
-Report judge(const Entries& entries, ModelName model, const Options& options) {
+Report judge(const Entries& entries, ModelName model, const Run& options) {
   options.progress(concat("Ordering ", with_commas(count_operations(entries)), " operations"));
-  const check::Bounds bounds = bounds_of(options);
+  const check::Bounds bounds = until(options.deadline);
   const check::Result result =
       check::check_linearizable<M>(history_of<M>(without_failed(entries)), bounds);
   if (result.verdict == check::Verdict::linearizable) {
@@ -113,7 +142,7 @@ Report judge(const Entries& entries, ModelName model, const Options& options) {
   }
   if (result.verdict == check::Verdict::not_linearizable) {
     const auto has_key = [&](const Entry& entry) { return entry.key == result.key; };
-    return explain<M>(matching(entries, has_key), model, options);
+    return explain<M>(matching(entries, has_key), result, model, options);
   }
   return {Status::undecided,
           concat("undecided: ", name_of_object(result.key, model), ": ",
@@ -143,7 +172,7 @@ std::vector<Entry> initial_writes(const std::vector<Entry>& entries, const Value
 }
 
 Report check_entries(const std::vector<Entry>& recorded, const Value& initial, ModelName model,
-                     const Options& options) {
+                     const Run& options) {
   const std::vector<Entry> before = initial_writes(recorded, initial);
   Entries entries;
   for (const Entry& entry : before) entries.push_back(&entry);
@@ -177,9 +206,15 @@ Report check_file(std::string_view content, const Options& options) {
   const auto initial = options.initial ? read_initial(*options.initial, model->second) : Value();
   if (!initial) return {Status::invalid, initial.error()};
   options.progress("Reading the file");
-  const auto entries = read_history(content, model->second);
+  const Run run{options};
+  const auto is_in_time = until(run.deadline).go_on;
+  const auto entries = read_history(content, model->second, is_in_time);
+  if (!entries && !is_in_time()) {
+    return {Status::undecided, concat("undecided: reading the file took more than ",
+                                      options.timeout_s, " s. Raise --timeout.\n")};
+  }
   if (!entries) return {Status::invalid, entries.error()};
-  return check_entries(*entries, *initial, model->second, options);
+  return check_entries(*entries, *initial, model->second, run);
 }
 
 }  // namespace linearize

@@ -11,7 +11,7 @@ namespace linearize {
 struct Options {
   std::string model;                   // as for --model
   std::optional<std::string> initial;  // JSON
-  std::uint32_t timeout_s = 60;        // for the verdict, and again for the counterexample
+  std::uint32_t timeout_s = 60;        // for everything, from reading to explaining
   Progress progress = [](std::string_view) {};
   std::string file_name = {};  // for the picture
 };

@@ -322,6 +322,14 @@ class Linearize(LabTest):
             with self.subTest(words):
                 self.assert_judged(3, words, lines, "register")
 
+    def test_a_violation_in_a_long_history_is_explained_briefly(self):
+        writes = [(1, "write", number) for number in range(20_000)]
+        self.assert_problem("7 is stale: client 1 had already written 19999", [1, 1, 2],
+                            in_turn(*writes, (2, "read", 7), *writes[:9]), "register")
+        appends = [(1, "append", "1"), *[(2, "append", "11")] * 50]  # the result has no simple explanation
+        done = self.judge(in_turn(*appends, (9, "get", "1" * 99), key="x"), "kv")
+        self.assertRegex(done.stdout, r"contradicts the others.\n.*\n.*\n  Earlier operations left out: \d+\n(.*\n){20}$")
+
     def test_what_takes_too_long_is_undecided_and_exits_with_2(self):
         lines = []
         for process in range(90):

@@ -158,7 +158,9 @@ class PlanParser {
       ++number_;
       if (!line.empty()) take(line);
     }
-    if (error_.empty() && header_ < 5) fail("the plan ends before its header does");
+    if (error_.empty() && header_ < header_lines.size()) {
+      fail("the plan ends before the header line `" + std::string(header_lines.at(header_)) + "`");
+    }
     if (error_.empty() && !ended()) {
       fail("a plan must finish with `heal` or `end`. Example: 60s #999 end");
     }
@@ -172,7 +174,7 @@ class PlanParser {
   }
 
   void take(std::string_view line) {
-    if (header_ == 5) {
+    if (header_ == header_lines.size()) {
       auto parsed = parse_line(line);
       if (!parsed) return fail(parsed.error());
       return append(std::move(*parsed));
@@ -230,7 +232,10 @@ class PlanParser {
   Plan plan_;
   std::set<std::uint64_t> streams_;
   std::uint64_t number_ = 0;
-  int header_ = 0;  // header lines read
+  static constexpr std::array<std::string_view, 5> header_lines = {
+      first_line, "system NAME", "seed N", "options{}", "conditions{}"};
+
+  std::size_t header_ = 0;  // header lines read
   std::string error_;
 };
 

@@ -236,8 +236,11 @@ TEST(PlanTest, RefusesAHeaderThatIsWrongAndGivesItsNumber) {
   EXPECT_EQ(changed("turn_max=1us", "turn_max=-1us"), "line 5: every time is from 0s to an hour");
   EXPECT_EQ(changed("conditions", "weather"),
             "line 5: unknown word weather, expected conditions (column 8)");
-  EXPECT_EQ(refusal("sim-plan 1\nsystem toy\n"), "line 2: the plan ends before its header does");
-  EXPECT_EQ(refusal(""), "line 0: the plan ends before its header does");
+  EXPECT_EQ(refusal("sim-plan 1\nsystem toy\n"),
+            "line 2: the plan ends before the header line `seed N`");
+  EXPECT_EQ(refusal(""), "line 0: the plan ends before the header line `sim-plan 1`");
+  EXPECT_EQ(refusal("sim-plan 1\nsystem toy\nseed 1\n"),
+            "line 3: the plan ends before the header line `options{}`");
 }
 
 }  // namespace

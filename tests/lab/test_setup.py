@@ -137,7 +137,7 @@ class Missing(Machine):
         told = json.loads(self.lab("status", "--json").stdout)
         self.assertEqual((told["up"], told["processes"]), (False, []))
 
-    def test_to_check_the_book_its_tests_are_fetched_from_npm_too(self):
+    def have_all_but_npms_packages(self):
         self.be_debian()
         self.stub("dpkg-query", 'shift 2; for name; do printf "ii |%s|99.1\\n" "$name"; done')
         (self.bin / "python3").symlink_to("/usr/bin/python3")
@@ -158,11 +158,31 @@ class Missing(Machine):
             (self.root / ".lab" / file).parent.mkdir(parents=True, exist_ok=True)
             (self.root / ".lab" / file).write_text(text)
             (self.root / ".lab" / file).chmod(0o755)
+
+    def test_to_check_the_book_its_tests_are_fetched_from_npm_too(self):
+        self.have_all_but_npms_packages()
         for what, omits in [("check", False), ("build", True)]:
             self.calls.write_text("")
             self.lab("book", what)
-            [call] = [line for line in self.calls.read_text().splitlines() if "npm ci" in line]
+            [call] = [line for line in self.calls.read_text().splitlines() if "npm install" in line]
             self.assertEqual("--omit=dev" in call, omits, what)
+
+    def test_up_fetches_the_tests_packages_once_the_book_is_open(self):
+        self.have_all_but_npms_packages()
+        with open(self.root / "tools/setup/early.sh", "a") as script:
+            script.write('serve_book_early() { echo book >>"$CALLS"; }\nhas_mermaid() { :; }\n')
+        self.lab("up")
+        self.assertRegex(self.calls.read_text(), r"npm install .* --omit=dev\nbook\nnpm install (?!.*--omit)")
+
+    def test_a_failed_download_keeps_the_installed_packages(self):
+        shutil.copytree(ROOT / "node_modules/sucrase", self.root / "node_modules/sucrase")
+        for file in ("package.json", "package-lock.json"):
+            shutil.copy(ROOT / file, self.root)
+        script = ". tools/setup/tools.sh; npm_install --offline --cache=empty"
+        done = subprocess.run(["bash", "-c", script], cwd=self.root, capture_output=True, text=True, check=False,
+                              env={"LAB_ROOT": str(self.root), "PATH": f"{ROOT}/.lab/node/bin:/usr/bin:/bin"})
+        self.assertIn("ENOTCACHED", done.stderr)
+        self.assertTrue((self.root / "node_modules/sucrase/package.json").exists())
 
 
 class Asking(Machine):

@@ -146,7 +146,7 @@ class Advice(OtherLinux):
 
     def test_down_does_not_claim_that_nothing_runs_while_the_book_is_served(self):
         with (self.root / "tools/setup/tools.sh").open("a") as tools:
-            tools.write("ensure_python_tools() { :; }\nensure_npm() { :; }\n")
+            tools.write("ensure_python_tools() { :; }\nensure_npm() { :; }\nfetch_npm() { :; }\n")
         self.stub("mdbook", "echo serving; exec cat")
         command = [self.root / "lab", "up", "--port", f"book={free_port()}"]
         with subprocess.Popen(command, env=self.environment, text=True, stdin=subprocess.PIPE,

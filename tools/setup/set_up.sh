@@ -56,6 +56,9 @@ set_up() { # set_up COMMAND ARGUMENTS...
       ;;
   esac
   [ "$1" != up ] || nothing_to_build $(targets_of "$@") || serve_book_early "$@"
+  if [ "$1" = up ] && wants_book "$@"; then # so that ./lab test works offline; the book does not need them
+    has_npm tests || fetch_npm tests || say "./lab test will try that again."
+  fi
   install_packages $(system_sets $sets)
   for name in $(environments_of $sets); do ensure_environment "$name"; done
   if configures_only "$@"; then

@@ -135,7 +135,8 @@ ensure_environment() { # ensure_environment NAME
   set_stamp "$1" "$key"
 }
 
-npm_ci() { (cd "$LAB_ROOT" && npm ci --ignore-scripts --no-audit --no-fund --loglevel=error "$@"); }
+# Unlike `npm ci`, this keeps what is installed if a download fails. It also follows package-lock.json.
+npm_install() { (cd "$LAB_ROOT" && npm install --no-save --ignore-scripts --no-audit --no-fund --loglevel=error "$@"); }
 
 key_of_npm() { checksum "$LAB_ROOT/package.json" "$LAB_ROOT/package-lock.json"; }
 
@@ -150,7 +151,10 @@ has_npm() { # has_npm readers|tests: what the book shows, or what its tests need
 has_mermaid() { stamp_is mermaid "$(key_of_npm)" && [ -f "$LAB_ROOT/src/web/mermaid.tiny.js" ]; }
 
 ensure_npm() { # ensure_npm readers|tests
-  has_npm "$1" || fetch_npm "$1"
+  has_npm "$1" || fetch_npm "$1" ||
+    fail "the npm packages could not be fetched. What was installed is unchanged." \
+      "They come from npm once; the network is needed for it." \
+      "Check the network, then run the command again."
   ! has_mermaid || return 0
   { mkdir -p "$LAB_ROOT/src/web" &&
     cp "$LAB_ROOT/node_modules/@mermaid-js/tiny/dist/mermaid.tiny.js" "$LAB_ROOT/src/web/"; } ||
@@ -159,14 +163,7 @@ ensure_npm() { # ensure_npm readers|tests
 }
 
 fetch_npm() { # fetch_npm readers|tests
-  local key
-  key=$(key_of_npm)
-  rm -f "$LAB_HOME/stamp/npm"
-  local omit=()
-  [ "$1" = readers ] && omit=(--omit=dev)
-  step "Fetching Mermaid and TypeScript from npm" npm_ci ${omit[@]+"${omit[@]}"} ||
-    fail "the npm packages could not be fetched." \
-      "They come from npm once; the network is needed for it." \
-      "Check the network, then run the command again."
-  set_stamp npm "$key $1"
+  local what="the tests' packages" omit=()
+  [ "$1" = tests ] || what="Mermaid and TypeScript" omit=(--omit=dev)
+  step "Fetching $what from npm" npm_install ${omit[@]+"${omit[@]}"} && set_stamp npm "$(key_of_npm) $1"
 }

@@ -133,7 +133,6 @@ jobs:
           - runner: ubuntu-24.04-arm # what a Mac builds: Debian's compilers on ARM, where warnings are errors
             way: container
     runs-on: ${{ matrix.runner }}
-    continue-on-error: ${{ matrix.runner == 'ubuntu-26.04' }} # a preview, so it does not gate `result`
     timeout-minutes: 60
     steps:
       - uses: actions/checkout@v5

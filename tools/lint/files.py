@@ -9,7 +9,7 @@ from pathlib import Path
 from older_files import older_files
 
 # The part `lint` runs clang-tidy on what has changed since this commit, and the part `tidy` on everything.
-RELEASE = "0158d0fc"
+RELEASE = "8610f878"
 
 LANGUAGES = {
     ".py": "python",

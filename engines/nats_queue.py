@@ -72,16 +72,11 @@ class Leases:
         return max(0, delivery.expires - time.monotonic()) if delivery else 0
 
     async def grant(self, queue: str, worker: str, message: Msg) -> Delivery | None:
-        """After an election, NATS may deliver a task that is completed or still leased. No worker gets those."""
+        """After an election, NATS may deliver a task that is still leased. No worker gets such a task."""
         task, expires = message.metadata.sequence.stream, time.monotonic() + LEASE_S
         if (left := self.seconds_left(queue, task)) < TIMER_SKEW_S:
             await asyncio.sleep(left)
         if self.seconds_left(queue, task):
-            return None
-        if await queue_streams.is_completed(message):
-            await queue_streams.delete(message)
-            return None
-        if self.seconds_left(queue, task):  # another request got it meanwhile
             return None
         self.deliveries = {key: old for key, old in self.deliveries.items() if self.seconds_left(*key)}
         self.deliveries[queue, task] = Delivery(next(self.tokens), worker, message, expires)
@@ -125,8 +120,8 @@ class Leases:
 
     async def complete(self, queue: str, task: int, token: str) -> None:
         delivery = await self.held(queue, task, token)
-        # Nobody else may get the task while its record is being written.
-        delivery.expires = max(delivery.expires, time.monotonic() + gateway.TIMEOUT_S)
+        # Nobody else may get the task while its key and its ack are being written.
+        delivery.expires = max(delivery.expires, time.monotonic() + 2 * gateway.TIMEOUT_S)
         await queue_streams.complete(delivery.message)
         delivery.expires = 0
         log.info("%s: task %d completed by %s", queue, task, delivery.worker)

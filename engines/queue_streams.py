@@ -1,18 +1,16 @@
-"""A queue on NATS: a replicated stream of tasks, one consumer that all workers share, and a record of completed tasks.
+"""A queue on NATS: a replicated stream of tasks, one consumer that all workers share, and the keys of completed tasks.
 
-NATS deletes a task when it is acknowledged, and its idempotency key with it. Version 2.9 also confirms an ack that only
-one node has. So a task counts as completed once a majority has a record of it in a second stream, and NATS gets the ack
-after that.
+NATS deletes a task when it is acknowledged, and its idempotency key with it. So the key is first recorded in a second
+stream, and NATS gets the ack after that.
 """
 
 import asyncio
-import contextlib
 from weakref import WeakValueDictionary
 
 import gateway
 import msgspec
 import streams
-from gateway import UNAVAILABLE, Problem, connection, jetstream
+from gateway import Problem, connection, jetstream
 from nats.aio.msg import Msg
 from nats.errors import Error as NatsError
 from nats.js.api import AckPolicy, DiscardPolicy, RetentionPolicy
@@ -27,9 +25,8 @@ MAX_LENGTH = 100_000
 MAX_QUEUES = 100
 MAX_LEASES = 1000  # per queue
 ENQUEUE_TIMEOUT_S = 5  # including the wait for other requests with the same key
-# A pull is lost when the leader changes, so a long wait consists of short ones. Their length divides no lease or
-# backoff, because NATS 2.9 has miscounted attempts when a pull expired together with one.
-PULL_S = 0.77
+# A pull is lost when the leader changes, so a long wait consists of short ones.
+PULL_S = 1
 # Every pull must expire, because NATS leaves even a no_wait pull unanswered while the queue has MAX_LEASES.
 MIN_PULL_S = 0.07
 
@@ -92,17 +89,13 @@ async def open_stream(stream: str, may_create: bool) -> bool:
 
 
 async def append(stream: str, payload: bytes, subject: str | None = None) -> int:
-    """Checks the length itself, to keep rejected writes out of the log (see append_once)."""
-    full = Problem(429, "queue_full", "The queue is full. Try again later.")
-    if (found := await streams.info(stream)) and found.state.messages >= (found.config.max_msgs or MAX_LENGTH):
-        raise full
     try:
         return (
             await streams.append_once(subject, payload) if subject else (await jetstream.publish(stream, payload)).seq
         )
     except APIError as error:
         if error.description == "maximum messages exceeded":
-            raise full from error
+            raise Problem(429, "queue_full", "The queue is full. Try again later.") from error
         raise
 
 
@@ -127,7 +120,6 @@ async def pull(stream: str, wait_s: float) -> Msg | None:
     if not await open_stream(stream, may_create=False):
         await asyncio.sleep(wait_s)
         return None
-    await streams.info(COMPLETED)  # without its leader, a pull would use up an attempt in vain
     message = await connection.request(
         f"$JS.API.CONSUMER.MSG.NEXT.{stream}.{CONSUMER}",
         msgspec.json.encode({"batch": 1, "expires": int(max(wait_s, MIN_PULL_S) * 1e9)}),
@@ -149,22 +141,8 @@ async def extend(task: Msg) -> None:
     await connection.request(task.reply, Msg.Ack.Progress, gateway.TIMEOUT_S)
 
 
-def record_subject(task: Msg) -> str:
-    """Named after the task's key, or its ID if it has none."""
-    has_key = task.subject != task.metadata.stream
-    return f"{COMPLETED}.{task.subject}" + ("" if has_key else f".{task.metadata.sequence.stream}")
-
-
-async def is_completed(task: Msg) -> bool:
-    return await streams.find(COMPLETED, record_subject(task)) is not None
-
-
 async def complete(task: Msg) -> None:
-    await jetstream.publish(record_subject(task), b"%d" % task.metadata.sequence.stream)
-    await delete(task)
-
-
-async def delete(task: Msg) -> None:
-    """If this is lost, NATS delivers the task to the gateway again, which finds its record."""
-    with contextlib.suppress(*UNAVAILABLE):
-        await connection.request(task.reply, Msg.Ack.Ack, gateway.TIMEOUT_S)
+    """Returns once a majority has the ack."""
+    if task.subject != task.metadata.stream:  # it has a key
+        await jetstream.publish(f"{COMPLETED}.{task.subject}", b"%d" % task.metadata.sequence.stream)
+    await connection.request(task.reply, Msg.Ack.Ack, gateway.TIMEOUT_S)

@@ -1,8 +1,8 @@
 """Reads and writes on JetStream whose results can be passed on to a client as they are.
 
-Deduplication does not use the Nats-Msg-Id header. NATS 2.10.27 remembers that ID before it stores the message, so if
-the write is lost or rejected, it reports every retry as a stored duplicate. Instead, each ID gets its own subject, and
-a write requires that subject to be empty.
+Deduplication does not use the Nats-Msg-Id header. NATS remembers that ID only for a fixed time, and the gateways must
+recognize it for as long as they have its message. Instead, each ID gets its own subject, and a write requires that
+subject to be empty.
 """
 
 import contextlib
@@ -63,8 +63,5 @@ async def find(stream: str, subject: str) -> RawStreamMsg | None:
 
 
 async def append_once(subject: str, body: bytes) -> int:
-    """Returns the message's sequence number once a majority has it. Raises if the subject is not empty.
-
-    Call find() first. If NATS 2.9.10 has a rejected write in its log, a restarted node can store later ones twice.
-    """
+    """Returns the message's sequence number once a majority has it. Raises if the subject is not empty."""
     return (await jetstream.publish(subject, body, headers={Header.EXPECTED_LAST_SUBJECT_SEQUENCE.value: "0"})).seq

@@ -73,7 +73,6 @@ class NatsTest(RealTest):
         wait_for(lambda: all(responds(self.nodes[number], "/varz") for number in numbers), "NATS to start")
 
     def rejoin(self, number: int):
-        """Only for streams in use: NATS 2.9 may report an unused consumer as lagging."""
         self.start_nodes(number)
         node = self.nodes[number]
         try:

@@ -103,15 +103,26 @@ class QueueOnNats(QueueTest):
         status = self.queue.ask("POST", f"/queues/club.mail/tasks/{task['id']}/ack", {"lease": task["lease"]})[0]
         self.assertIn(status, (503, 409))  # 409 if the lease has already expired
 
-    def test_no_worker_gets_a_task_that_nats_redelivers_while_it_is_leased_or_completed(self):
+    def test_no_worker_gets_a_task_that_nats_redelivers_while_it_is_leased(self):
         self.enqueue("wren")
         held = self.lease()
         self.ask_nats(f"$JS.ACK.{STREAM}.workers.1.1.1.0.0", "-NAK")  # as if an election had lost the delivery
         for task in json.loads(self.post("leases", {"worker": "bob", "wait_ms": 500})[1])["tasks"]:
             self.assertGreaterEqual(task["expires_at_ms"], held["expires_at_ms"] + 4000, "two holders")
-        self.assertEqual(self.post("tasks", {"payload": "owl"}), (201, b'{"ids":["2"]}\n'))
-        self.ask_nats(f"completed.{STREAM}.2", "2")  # as if NATS had lost the ack that followed this record
-        self.assertEqual(self.lease()["id"], "1")
+
+    def test_every_node_syncs_before_it_acknowledges(self):
+        for node in self.nodes.values():
+            self.assertTrue(node.ask_json("GET", "/varz")["jetstream"]["config"].get("sync_always"))
+
+    def test_a_completed_task_stays_completed_when_all_nodes_are_killed(self):
+        self.post("tasks", {"payload": "wren"})
+        self.enqueue("owl")
+        wait_for(lambda: self.end(self.lease(), "ack") == 204, "an ack")
+        self.kill_nodes(*NODES)
+        self.start_nodes(*NODES)
+        self.queue = self.gateway("nats_queue.py")
+        self.assertEqual(self.end(self.lease(), "ack"), 204)
+        self.assertEqual(json.loads(self.post("leases", {"worker": "bob", "wait_ms": 7000})[1])["tasks"], [])
 
     def test_a_queue_of_an_older_gateway_keeps_its_tasks(self):
         config = {"name": STREAM, "num_replicas": 3, "retention": "workqueue", "max_msgs": 100_000}

@@ -256,7 +256,7 @@ class Asking(Machine):
 
     def test_every_service_that_debian_starts_is_announced(self):
         shown = self.lab("test", "engines", "real").stderr
-        self.assertIn("systemctl disable --now etcd nats-server nginx\n", shown)
+        self.assertIn("systemctl disable --now etcd nginx\n", shown)
 
     def test_prometheus_is_installed_on_request_and_its_service_is_disabled(self):
         for program in ("update-rc.d", "invoke-rc.d"):

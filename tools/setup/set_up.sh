@@ -29,6 +29,7 @@ is_set_up() { # is_set_up COMMAND ARGUMENTS...
   case $way in apt | neither) return 1 ;; conda) [ -z "$(outdated_environments $sets)" ] || return 1 ;; esac
   case " $sets" in *' book '*) has_python_tools && has_npm "$(npm_of "$@")" && has_mermaid || return 1 ;; esac
   for name in $(environments_of $sets); do has_environment "$name" || return 1; done
+  case " $sets" in *' nats '*) has_nats || return 1 ;; esac
   if configures_only "$@"; then is_configured; return; fi
   builds_nothing "$@" || nothing_to_build $(targets_of "$@")
 }
@@ -58,6 +59,7 @@ set_up() { # set_up COMMAND ARGUMENTS...
   [ "$1" != up ] || nothing_to_build $(targets_of "$@") || serve_book_early "$@"
   install_packages $(system_sets $sets)
   for name in $(environments_of $sets); do ensure_environment "$name"; done
+  case " $sets" in *' nats '*) ensure_nats ;; esac
   if configures_only "$@"; then
     configure
   elif ! builds_nothing "$@"; then

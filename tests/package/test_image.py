@@ -76,7 +76,7 @@ class Image(unittest.TestCase):
         self.docker("stop", "--time", "100", NAME)
         self.assertEqual(self.docker("wait", NAME), "0\n")
 
-    def test_a_new_container_keeps_the_data_and_the_answers(self):
+    def test_a_new_container_keeps_the_data_the_answers_and_the_home_folder(self):
         answers = {"worker-dies": "python", "hand-out": "typescript"}
         for name, language in answers.items():
             self.shell(f"./lab exercise start {name} --in {language}")
@@ -84,8 +84,10 @@ class Image(unittest.TestCase):
             self.shell(f"./lab exercise solution {name} | patch -p1")
         for port in (4201, 4401):
             self.request(port, "/kv/alps", "PUT", b"lake.jpg")
+        self.shell("./lab exercise start raft --in python && ./lab exercise project raft ~/my-raft")
         self.docker("rm", "--force", NAME)
         self.start()
+        self.shell("test -f ~/my-raft/node.py")
         for port in (4202, 4402):
             self.assertEqual(self.request(port, "/kv/alps"), b"lake.jpg")
         for name in answers:

@@ -1,12 +1,11 @@
 #!/usr/bin/env python3
-"""A chat server in one file, with the standard library alone: rooms, numbers, and who is there.
+"""A chat server with the standard library alone: rooms, ordered history and presence.
 
     python3 examples/03-chat/server.py --port 4310      then open http://127.0.0.1:4310 twice
     ./lab sim chat --core 'python3 examples/03-chat/server.py' --seeds 0..99
 
-The class Chat decides, and touches nothing outside itself: it is stages/3-history in Python. The
-simulator writes it a line for each thing that happens, and judges what it answers. The class Server
-hands it what happens on real WebSockets.
+The class Chat adds limits to stages/3-history, and does no I/O, so the simulator can run it too.
+The class Server connects it to real WebSockets and a file.
 """
 
 import argparse
@@ -21,10 +20,8 @@ import struct
 import sys
 import time
 from base64 import b64encode
-from collections import deque
 from collections.abc import AsyncIterator
 from contextlib import suppress
-from dataclasses import dataclass, field
 from hashlib import sha1
 from http import HTTPStatus
 from pathlib import Path
@@ -32,203 +29,71 @@ from secrets import randbelow
 from typing import Any, BinaryIO
 from urllib.parse import unquote
 
+import chat_support as chat
+import history_stage as stage  # a link to stages/3-history/chat.py
+
 Json = dict[str, Any]
 
-# ---- The core: what is decided ------------------------------------------------------------------
+# ---- The core: stage 3, with limits -------------------------------------------------------------
+
+LIMITS = {"max_rooms": 250, "max_joined": 20, "max_name_bytes": 64, "max_text_bytes": 4_000}
 
 
-@dataclass
-class Reader:
-    name: str
-    next: int  # message that it gets
-    knows_who_is_there: bool = False
+class Chat(stage.Chat):
+    limits: Json = LIMITS
 
+    def step(self, line: Json) -> Json:
+        self.limits = line.get("config", self.limits)  # another host has its own
+        answer = super().step(line)
+        event = line["input"]
+        if event["type"] in ("request", "closed"):  # stage 3 keeps every room that was ever named
+            for name in [event["command"]["room"]] if "command" in event else list(self.rooms):
+                if not self.rooms[name].readers and not self.rooms[name].numbers:
+                    del self.rooms[name]
+        return answer
 
-@dataclass
-class Room:
-    messages: list[Json] = field(default_factory=list)  # on disk: number 1, 2, 3 and so on
-    numbers: dict[str, int] = field(default_factory=dict)  # by id, of those on their way there, too
-    readers: dict[str, Reader] = field(default_factory=dict)  # by connection: some people have two
-
-
-class Chat:
-    def __init__(self, config: Json) -> None:
-        self.config = config
-        self.log = 1  # names the disk
-        self.room_logs: dict[str, int] = {}  # replaces it for rooms that were once deleted
-        self.rooms: dict[str, Room] = {}
-        self.slow: set[str] = set()  # connections that have not taken yet what they were sent
-        self.saving: deque[tuple[int, Json, Json]] = deque()  # a write, and who says what in it
-        self.last_write = self.persisted = self.at = 0
-        self.ready: Json = {}
-
-    def answer(self, told: Json) -> Json:
-        self.at = int(told["now"]["wall"]) // 1_000_000
-        wanted = ("writes", "loads", "messages", "replies", "pushes", "closes")
-        self.ready = {name: [] for name in wanted}
-        given = told["input"]
-        if given["type"] == "start":
-            self.on_start(given["recovered"])
-        elif given["type"] == "request":
-            self.on_command(given, given["command"])
-        elif given["type"] == "persisted":
-            self.persisted = int(given["seq"])
-        elif given["type"] == "backlog":
-            self.on_backlog(given["session"], given["full"])
-        elif given["type"] == "closed":
-            self.slow.discard(given["session"])
-            for room in list(self.rooms):
-                self.leave(given["session"], room)
-        elif given["type"] == "opened":  # from Server alone, which has saved it already
-            self.on_opened(given)
-        self.tell_what_is_saved()
-        return {"ready": self.ready}
-
-    def on_start(self, recovered: Json) -> None:
-        self.last_write = self.persisted = int(recovered["last_control"])
-        for record in [record for write in recovered["log"] for record in write["records"]]:
-            if record["type"] == "opened":
-                self.on_opened(record)
-            else:
-                room = self.rooms.setdefault(record["room"], Room())
-                room.messages.append(record)
-                room.numbers[record["id"]] = record["number"]
-
-    def on_opened(self, opened: Json) -> None:
-        """Starts a new log for one room, deleting its messages, or for all rooms, keeping theirs."""
-        if "room" in opened:
-            self.room_logs[opened["room"]] = opened["log"]
-            self.ready["closes"] += self.rooms.pop(opened["room"], Room()).readers
+    def on_join(self, request: chat.Request, join: chat.Join) -> None:
+        joined = [name for name, room in self.rooms.items() if request.connection in room.readers]
+        if not self.is_name(join.room) or not self.is_name(join.name):
+            self.refuse(request, join, "invalid")
+        elif join.room not in joined and len(joined) >= self.limits["max_joined"]:
+            self.refuse(request, join, "too_many_rooms")
         else:
-            self.log, self.room_logs = opened["log"], {}
+            super().on_join(request, join)
 
-    def on_command(self, asked: Json, command: Json) -> None:
-        refusal = self.refusal(asked["session"], command)
-        if refusal:
-            id = command.get("id", "")
-            refused = {"type": "refused", "room": command["room"], "id": id, "reason": refusal}
-            self.reply(asked, refused)
-        elif command["type"] == "join":
-            self.join(asked, command)
-        elif command["type"] == "say":
-            self.say(asked, command)
-        elif command["type"] == "read":
-            self.reply(asked, {"type": "page", "messages": self.read(command)})
+    def on_say(self, request: chat.Request, say: chat.Say) -> None:
+        room = self.rooms[say.room]
+        if request.connection not in room.readers:
+            self.refuse(request, say, "not_in_room" if self.is_name(say.room) else "invalid")
+        elif not self.is_name(say.id) or not say.text:
+            self.refuse(request, say, "invalid")
+        elif len(say.text.encode()) > self.limits["max_text_bytes"]:
+            self.refuse(request, say, "too_long")
+        elif not room.numbers and sum(bool(one.numbers) for one in self.rooms.values()) >= self.limits["max_rooms"]:
+            self.refuse(request, say, "too_many_rooms")
         else:
-            self.leave(asked["session"], command["room"])
-            self.reply(asked, {"type": "left", "room": command["room"]})
+            super().on_say(request, say)
 
-    def refusal(self, session: str, command: Json) -> str | None:
-        if not all(self.is_name(command[key]) for key in ("room", "name") if key in command):
-            return "invalid"
-        room = self.rooms.get(command["room"], Room())
-        if command["type"] == "join" and session not in room.readers:
-            joined = sum(session in other.readers for other in self.rooms.values())
-            return "too_many_rooms" if joined >= self.config["max_joined"] else None
-        if command["type"] != "say":
-            return None
-        if session not in room.readers:
-            return "not_in_room"
-        if not self.is_name(command["id"]) or not command["text"]:
-            return "invalid"
-        if len(command["text"].encode()) > self.config["max_text_bytes"]:
-            return "too_long"
-        used = 0 if room.numbers else sum(bool(other.numbers) for other in self.rooms.values())
-        return "too_many_rooms" if used >= self.config["max_rooms"] else None
+    def on_read(self, request: chat.Request, read: chat.Read) -> None:
+        if self.is_name(read.room):
+            super().on_read(request, read)
+        else:
+            self.refuse(request, read, "invalid")
+
+    def on_leave(self, request: chat.Request, leave: chat.Leave) -> None:
+        if self.is_name(leave.room):
+            super().on_leave(request, leave)
+        else:
+            self.refuse(request, leave, "invalid")
 
     def is_name(self, name: str) -> bool:
-        return 0 < len(name.encode()) <= int(self.config["max_name_bytes"])
+        return 0 < len(name.encode()) <= int(self.limits["max_name_bytes"])
 
-    def read(self, read: Json) -> list[Json]:
-        messages = self.rooms.get(read["room"], Room()).messages
-        end = max(0, min(len(messages), read.get("before", 1 << 32) - 1))
-        page = messages[max(0, end - self.config["shown_messages"]):end]
-        return [{key: one[key] for key in one if key != "type"} for one in page]
+    def refuse(self, request: chat.Request, command: chat.Command, reason: str) -> None:
+        self.reply(request, chat.Refused(command.room, getattr(command, "id", ""), reason))
 
-    def join(self, asked: Json, join: Json) -> None:
-        """A returning client resumes at its offset. Others get the last few."""
-        room = self.rooms.setdefault(join["room"], Room())
-        last = len(room.messages)
-        has = max(0, last - int(self.config["shown_messages"]))
-        log = self.room_logs.get(join["room"], self.log)
-        if "after" in join and join["after"] <= last and join.get("log", log) == log:
-            has = join["after"]
-        room.readers[asked["session"]] = Reader(join["name"], has + 1)
-        joined = {"room": join["room"], "log": log, "first": has + 1, "last": last}
-        self.reply(asked, {"type": "joined", **joined})
-        self.on_other_people(join["room"])
-
-    def say(self, asked: Json, say: Json) -> None:
-        """A retry with a known ID gets the original number."""
-        room = self.rooms[say["room"]]
-        is_new = say["id"] not in room.numbers
-        number = room.numbers.setdefault(say["id"], len(room.numbers) + 1)
-        speaker = room.readers[asked["session"]].name
-        message = {"type": "message", "room": say["room"], "number": number, "id": say["id"],
-                   "from": speaker, "text": say["text"], "at": self.at}
-        if is_new:
-            self.last_write += 1
-            self.ready["writes"].append({"lane": "control", "seq": str(self.last_write),
-                                         "kind": "log", "covers": "0", "records": [message]})
-        self.saving.append((self.last_write, asked, message))
-
-    def tell_what_is_saved(self) -> None:
-        """Nobody hears a message before it is on the disk: a crash would take it back."""
-        while self.saving and self.saving[0][0] <= self.persisted:
-            _, asked, message = self.saving.popleft()
-            room = self.rooms[message["room"]]
-            if message["number"] > len(room.messages):
-                room.messages.append(message)
-                self.serve(message["room"])
-            said = {name: message[name] for name in ("room", "id", "number")}
-            self.reply(asked, {"type": "said", **said})
-
-    def serve(self, name: str) -> None:
-        """Sends each reader what it lacks. Slow readers catch up later."""
-        room = self.rooms[name]
-        people = sorted({reader.name for reader in room.readers.values()})
-        for session, reader in room.readers.items():
-            if session in self.slow:
-                continue
-            events = room.messages[reader.next - 1:]
-            reader.next = len(room.messages) + 1
-            if not reader.knows_who_is_there:
-                events.append({"type": "presence", "room": name, "people": people, "others": 0})
-                reader.knows_who_is_there = True
-            self.ready["pushes"] += [{"sessions": [session], "event": event} for event in events]
-
-    def on_backlog(self, session: str, full: bool) -> None:
-        if full:
-            self.slow.add(session)
-        else:
-            self.slow.discard(session)
-            for room in self.rooms:
-                self.serve(room)
-
-    def leave(self, session: str, name: str) -> None:
-        room = self.rooms.get(name, Room())
-        if room.readers.pop(session, None):
-            self.on_other_people(name)
-        if not room.readers and not room.numbers:
-            self.rooms.pop(name, None)
-
-    def on_other_people(self, name: str) -> None:
-        for reader in self.rooms[name].readers.values():
-            reader.knows_who_is_there = False
-        self.serve(name)
-
-    def reply(self, asked: Json, result: Json) -> None:
-        caller = {"session": asked["session"], "request": asked["request"]}
-        self.ready["replies"].append({**caller, "result": result})
-
-
-def talk_with_the_simulator() -> None:
-    chat = Chat({})
-    for line in sys.stdin:
-        told = json.loads(line)
-        if "config" in told:  # a new life begins: nothing is left of the one before
-            chat = Chat(told["config"])
-        print(json.dumps(chat.answer(told)), flush=True)
+    def last_in(self, room: str) -> int:
+        return len(self.rooms[room].messages) if room in self.rooms else 0
 
 
 # ---- WebSockets, as much of RFC 6455 as a server needs ------------------------------------------
@@ -321,7 +186,7 @@ class WebSocket:
 
 # ---- The server: the same core, with real people ------------------------------------------------
 
-CONFIG = {"shown_messages": 50, "max_rooms": 250, "max_joined": 20, "max_name_bytes": 64, "max_text_bytes": 4_000}
+CONFIG = chat.Config(id=1, broker=1, shown_messages=50, report_ms=0, silence_ms=0, ask_again_ms=0)
 MAX_CONNECTIONS = 1_000
 COMMANDS = {"join": ["room", "name", "log", "after"], "leave": ["room"], "read": ["room", "before"],
             "say": ["room", "id", "seen", "text"]}
@@ -373,8 +238,8 @@ def handshake_problem(version: str, headers: dict[str, str]) -> bytes | None:
     if not is_upgrade or "chat.1" not in offered or headers.get("sec-websocket-version") != "13":
         return problem(426, "This path requires a WebSocket of version 13, with subprotocol chat.1 or none.")
     has_key = re.fullmatch(r"[A-Za-z0-9+/]{22}==", headers.get("sec-websocket-key", ""))
-    if version != "1.1" or not headers.get("host") or not has_key:
-        return problem(400, "The handshake requires HTTP/1.1, a Host and a 16-byte Sec-WebSocket-Key.")
+    if version != "1.1" or not has_key:
+        return problem(400, "The handshake requires HTTP/1.1 and a 16-byte Sec-WebSocket-Key.")
     return None
 
 
@@ -401,20 +266,58 @@ def open_locked(path: Path) -> BinaryIO:
     return file
 
 
+def sync_folder(folder: Path) -> None:
+    """A new file's name is stored in its folder, so syncing only the file could still lose it."""
+    if sys.platform != "win32":
+        descriptor = os.open(folder, os.O_RDONLY)
+        os.fsync(descriptor)
+        os.close(descriptor)
+
+
+def default_file(port: int) -> Path:
+    folder = Path(f"data/chat-1-{port}").absolute()
+    folder.mkdir(parents=True, exist_ok=True)
+    for parent in folder.parents[:2]:
+        sync_folder(parent)
+    return folder / "messages.jsonl"
+
+
 class Server:
-    def __init__(self, path: Path | None, restored: bool = False) -> None:
+    def __init__(self, path: Path | None, restored: bool, hosts: list[str]) -> None:
         self.chat = Chat(CONFIG)
+        self.hosts = {name.strip(" []").lower() for name in ["localhost", "127.0.0.1", "::1", *hosts] if name}
+        self.log = 1  # names the history in the file
+        self.room_logs: dict[str, int] = {}  # replaces it for rooms that were once deleted
         self.sockets: dict[str, WebSocket] = {}  # by session
         self.sessions = itertools.count(1)
         self.file = open_locked(path) if path else None
+        if path:
+            sync_folder(path.parent)
         records = self.read_file()
+        for record in records:
+            self.apply(record)
         if restored or not records:
-            records += self.open_log()
-        recovered = {"log": [{"records": records}], "last_control": "0"}
-        self.tell({"type": "start", "recovered": recovered})
+            self.open_log()
 
-    def open_log(self, **scope: str) -> list[Json]:
-        return self.save([{"type": "opened", "log": 1 + randbelow((1 << 32) - 1), **scope}])
+    def open_log(self, **scope: str) -> None:
+        """Starts a new log for one room, deleting its messages, or for all rooms, keeping theirs."""
+        opened = {"type": "opened", "log": 1 + randbelow((1 << 32) - 1), **scope}
+        self.save([opened])
+        self.apply(opened)
+
+    def apply(self, record: Json) -> None:
+        if record["type"] == "message":
+            values = (record[name] for name in ("room", "number", "id", "from", "text", "at"))
+            self.chat.on_start([chat.Message(*values)])
+        elif "room" in record:
+            self.room_logs[record["room"]] = record["log"]
+            for connection in self.chat.rooms.pop(record["room"], stage.Room()).readers:
+                self.sockets[str(connection)].close(1013, "The room was deleted.")
+        else:
+            self.log, self.room_logs = record["log"], {}
+
+    def log_of(self, room: str) -> int:
+        return self.room_logs.get(room, self.log)
 
     def read_file(self) -> list[Json]:
         """Half a line at the end is of a write that a crash cut off: nobody was told of it."""
@@ -434,7 +337,7 @@ class Server:
         print(f"Recovered {self.file.name}" if records else f"Started empty: {self.file.name} has no records")
         return records
 
-    def save(self, records: list[Json]) -> list[Json]:
+    def save(self, records: list[Json]) -> None:
         if self.file:
             try:
                 self.file.write(b"".join(json.dumps(one).encode() + b"\n" for one in records))
@@ -442,19 +345,18 @@ class Server:
                 os.fsync(self.file.fileno())
             except OSError as error:
                 raise SystemExit(f"server: {self.file.name}: {error.strerror}") from error
-        return records
 
     def tell(self, given: Json) -> None:
         """Tells the core what has happened, and does what it wants done."""
         now = {"mono": str(time.monotonic_ns() // 1000), "wall": str(time.time_ns() // 1000)}
-        ready = self.chat.answer({"now": now, "input": given})["ready"]
+        ready = self.chat.step({"now": now, "input": given})["ready"]
         for reply in ready["replies"]:
+            if reply["result"]["type"] == "joined":
+                reply["result"]["log"] = self.log_of(reply["result"]["room"])
             self.send(reply["session"], reply["result"])
         for push in ready["pushes"]:
             for session in push["sessions"]:
                 self.send(session, push["event"])
-        for session in ready["closes"]:
-            self.sockets[session].close(1013, "The room was deleted.")
         for write in ready["writes"]:
             self.save(write["records"])
             self.tell({"type": "persisted", "lane": "control", "seq": write["seq"]})
@@ -501,6 +403,10 @@ class Server:
         if not (parts := re.fullmatch(r"(\S+) ([^?\s]+)\S* HTTP/(1\.\d)", request)):
             return problem(400, "Invalid request line.")
         method, path, version = parts.groups()
+        if version == "1.0":
+            headers.setdefault("host", "localhost")  # only HTTP/1.1 requires the header
+        if re.sub(r":\d+$", "", headers.get("host", "")).strip("[]").lower() not in self.hosts:
+            return problem(421, "This server does not accept that Host header. To allow it, use --allow-host NAME.")
         origin = headers.get("origin", "").lower()
         if path == "/chat" and origin and origin.partition("://")[2] != headers.get("host", "").lower():
             return problem(403, "Origin does not match Host. A proxy must forward the Host header, with its port.")
@@ -521,9 +427,9 @@ class Server:
             return problem(403, "Rooms can be deleted only from this machine, without a browser or proxy.")
         if unsupported := headers.keys() & WRITE_MODIFIERS:
             return problem(400, f"The {min(unsupported)} header is not supported. Nothing was changed.")
-        if not self.chat.rooms.get(name, Room()).messages:
+        if not self.chat.last_in(name):
             return problem(404, "No such room.")
-        self.tell(self.open_log(room=name)[0])
+        self.open_log(room=name)
         return response(204, b"")
 
     async def on_web_socket(self, headers: dict[str, str], socket: WebSocket) -> None:
@@ -546,11 +452,13 @@ class Server:
             command = command_in(text)
         except (ValueError, RecursionError) as error:
             return self.send(session, {"type": "misunderstood", "detail": str(error)})
+        log = self.log_of(command["room"])
+        if command.get("log", log) != log or command.get("after", 0) > self.chat.last_in(command["room"]):
+            command.pop("after", None)  # the client's offset belongs to another history
         self.tell({"type": "request", "session": session, "request": "0", "command": command})
 
 
-async def serve(host: str, port: int, file: Path | None, restored: bool = False) -> None:
-    server = Server(file, restored)
+async def serve(server: Server, host: str, port: int) -> None:
     listening = await asyncio.start_server(server.on_connection, host, port)
     watching = asyncio.create_task(server.watch())
     signal.signal(signal.SIGTERM, lambda *_: watching.get_loop().call_soon_threadsafe(watching.cancel))
@@ -568,13 +476,20 @@ def main() -> None:
                                      "core: ./lab sim chat --core 'python3 server.py'")
     parser.add_argument("--port", type=int, help="default: 4310")
     parser.add_argument("--host", default="127.0.0.1", help="default: 127.0.0.1")
-    parser.add_argument("--file", type=Path, help="where to store messages (default: in memory only)")
+    parser.add_argument("--allow-host", action="append", metavar="NAME",
+                        help="also accept this name in the Host header (default: the names in LAB_ALLOW_HOSTS)")
+    storage = parser.add_mutually_exclusive_group()
+    storage.add_argument("--file", type=Path, help="where to store messages (default: in data/chat-1-PORT)")
+    storage.add_argument("--in-memory", action="store_true", help="store nothing, and lose all messages on exit")
     parser.add_argument("--restored", action="store_true", help="use once after restoring FILE from a backup")
     flags = parser.parse_args()
     if len(sys.argv) == 1 and stat.S_ISFIFO(os.fstat(0).st_mode):
-        return talk_with_the_simulator()
+        return chat.run(Chat)
+    port = flags.port or 4310
     try:
-        asyncio.run(serve(flags.host, flags.port or 4310, flags.file, flags.restored))
+        file = None if flags.in_memory else flags.file or default_file(port)
+        hosts = [flags.host, *(flags.allow_host or os.environ.get("LAB_ALLOW_HOSTS", "").split(","))]
+        asyncio.run(serve(Server(file, flags.restored, hosts), flags.host, port))
     except (OSError, OverflowError) as error:
         raise SystemExit(f"server: {error}") from error
     except KeyboardInterrupt:

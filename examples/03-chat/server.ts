@@ -1,233 +1,82 @@
-// A chat server in one file, with Node's own modules alone: rooms, numbers, and who is there.
+// A chat server with Node's own modules alone: rooms, ordered history and presence.
 //
 //   ./lab run node examples/03-chat/server.ts --port 4310      then open http://127.0.0.1:4310 twice
 //   ./lab sim chat --core 'node examples/03-chat/server.ts' --seeds 0..99
 //
-// The class Chat decides, and touches nothing outside itself: it is stages/3-history in TypeScript.
-// The simulator writes it a line for each thing that happens, and judges what it answers. The class
-// Server hands it what happens on real WebSockets. Node 22.18 or newer runs it as it stands.
+// The class Chat adds limits to stages/3-history, and does no I/O, so the simulator can run it too.
+// The class Server connects it to real WebSockets and a file. It needs Node 22.18 or later.
 import { isUtf8 } from "node:buffer";
 import { spawnSync } from "node:child_process";
 import { createHash, randomInt } from "node:crypto";
 import * as fs from "node:fs";
 import { createServer, STATUS_CODES } from "node:http";
 import type { IncomingMessage } from "node:http";
-import { extname } from "node:path";
+import { dirname, extname, join, resolve } from "node:path";
 import * as querystring from "node:querystring";
-import { createInterface } from "node:readline";
 import type { Duplex } from "node:stream";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
+import * as chat from "./chat_support.ts";
+import * as stage from "./stages/3-history/chat.ts";
 
 type Json = Record<string, any>;
-type Message = { type: "message"; room: string; number: number; id: string; from: string;
-  text: string; at: number };
-type Asked = { session: string; request: string; command: Json };
+type Line = Parameters<chat.Node["step"]>[0];
 
-// ---- The core: what is decided ------------------------------------------------------------------
+// ---- The core: stage 3, with limits -------------------------------------------------------------
 
-// next: the number of the message that it gets
-type Reader = { name: string; next: number; knowsWhoIsThere: boolean };
+class Chat extends stage.Chat {
+  limits = { max_rooms: 250, max_joined: 20, max_name_bytes: 64, max_text_bytes: 4_000 };
 
-class Room {
-  messages: Message[] = []; // on disk: number 1, 2, 3 and so on
-  numbers = new Map<string, number>(); // by id, of those on their way there, too
-  readers = new Map<string, Reader>(); // by connection: some people have two
-}
-
-class Chat {
-  private config: Json;
-  private log = 1; // names the disk
-  private roomLogs = new Map<string, number>(); // replaces it for rooms that were once deleted
-  private rooms = new Map<string, Room>();
-  private slow = new Set<string>(); // connections that have not taken yet what they were sent
-  private saving: { write: number; asked: Asked; message: Message }[] = [];
-  private lastWrite = 0;
-  private persisted = 0;
-  private at = 0; // seconds since 1970
-  private ready: Record<string, (Json | string)[]> = {};
-
-  constructor(config: Json) {
-    this.config = config;
-  }
-
-  answer({ now, input }: Json): Json {
-    this.at = Math.floor(Number(now.wall) / 1_000_000);
-    this.ready = { writes: [], loads: [], messages: [], replies: [], pushes: [], closes: [] };
-    if (input.type === "start") this.onStart(input.recovered);
-    if (input.type === "request") this.onCommand(input as Asked);
-    if (input.type === "persisted") this.persisted = Number(input.seq);
-    if (input.type === "backlog") this.onBacklog(input.session, input.full);
-    if (input.type === "opened") this.onOpened(input); // from Server alone, which has saved it already
-    if (input.type === "closed") {
-      this.slow.delete(input.session);
-      for (const name of [...this.rooms.keys()]) this.leave(input.session, name);
+  step(line: Line): Json {
+    Object.assign(this.limits, line.config); // another host has its own
+    const answer = super.step(line);
+    const { input } = line;
+    if (input.type !== "request" && input.type !== "closed") return answer;
+    // Stage 3 keeps every room that was ever named.
+    for (const name of input.type === "request" ? [input.command.room] : this.rooms.keys()) {
+      const { readers, numbers } = this.rooms.get(name);
+      if (readers.size === 0 && numbers.size === 0) this.rooms.delete(name);
     }
-    this.tellWhatIsSaved();
-    return { ready: this.ready };
+    return answer;
   }
 
-  private roomOf(name: string): Room {
-    if (!this.rooms.has(name)) this.rooms.set(name, new Room());
-    return this.rooms.get(name)!;
+  onJoin(request: chat.Request, join: chat.Join): void {
+    const others = [...this.rooms].filter(([name, room]) => name !== join.room && room.readers.has(request.connection));
+    if (!this.isName(join.room) || !this.isName(join.name)) this.refuse(request, join, "invalid");
+    else if (others.length >= this.limits.max_joined) this.refuse(request, join, "too_many_rooms");
+    else super.onJoin(request, join);
   }
 
-  private onStart(recovered: Json): void {
-    this.lastWrite = this.persisted = Number(recovered.last_control);
-    for (const record of recovered.log.flatMap((write: Json) => write.records)) {
-      if (record.type === "opened") {
-        this.onOpened(record);
-      } else {
-        const room = this.roomOf(record.room);
-        room.messages.push(record);
-        room.numbers.set(record.id, record.number);
-      }
-    }
+  onSay(request: chat.Request, say: chat.Say): void {
+    const { readers, numbers } = this.rooms.get(say.room);
+    const usedRooms = () => [...this.rooms.values()].filter((room) => room.numbers.size > 0).length;
+    if (!readers.has(request.connection)) this.refuse(request, say, this.isName(say.room) ? "not_in_room" : "invalid");
+    else if (!this.isName(say.id) || say.text === "") this.refuse(request, say, "invalid");
+    else if (Buffer.byteLength(say.text) > this.limits.max_text_bytes) this.refuse(request, say, "too_long");
+    else if (numbers.size === 0 && usedRooms() >= this.limits.max_rooms) this.refuse(request, say, "too_many_rooms");
+    else super.onSay(request, say);
   }
 
-  // Starts a new log for one room, deleting its messages, or for all rooms, keeping theirs.
-  private onOpened({ log, room }: Json): void {
-    if (room === undefined) {
-      this.log = log;
-      this.roomLogs.clear();
-    } else {
-      this.roomLogs.set(room, log);
-      this.ready.closes.push(...this.roomOf(room).readers.keys());
-      this.rooms.delete(room);
-    }
+  onRead(request: chat.Request, read: chat.Read): void {
+    if (this.isName(read.room)) super.onRead(request, read);
+    else this.refuse(request, read, "invalid");
   }
 
-  private onCommand(asked: Asked): void {
-    const { session, command } = asked;
-    const reason = this.refusal(session, command);
-    if (reason) {
-      this.reply(asked, { type: "refused", room: command.room, id: command.id ?? "", reason });
-    } else if (command.type === "join") {
-      this.join(asked);
-    } else if (command.type === "say") {
-      this.say(asked);
-    } else if (command.type === "read") {
-      this.reply(asked, { type: "page", messages: this.read(command) });
-    } else {
-      this.leave(session, command.room);
-      this.reply(asked, { type: "left", room: command.room });
-    }
+  onLeave(request: chat.Request, leave: chat.Leave): void {
+    if (this.isName(leave.room)) super.onLeave(request, leave);
+    else this.refuse(request, leave, "invalid");
   }
 
-  private refusal(session: string, { type, room, name, id, text }: Json): string | undefined {
-    const { max_name_bytes, max_text_bytes, max_rooms, max_joined } = this.config;
-    const isName = (one: string) => one !== "" && Buffer.byteLength(one) <= max_name_bytes;
-    const count = (matches: (one: Room) => boolean) => [...this.rooms.values()].filter(matches).length;
-    if (!isName(room) || (type === "join" && !isName(name))) return "invalid";
-    const known = this.rooms.get(room);
-    if (type === "join" && !known?.readers.has(session)) {
-      return count((one) => one.readers.has(session)) >= max_joined ? "too_many_rooms" : undefined;
-    }
-    if (type !== "say") return undefined;
-    if (!known?.readers.has(session)) return "not_in_room";
-    if (!isName(id) || text === "") return "invalid";
-    if (Buffer.byteLength(text) > max_text_bytes) return "too_long";
-    const isFull = known.numbers.size === 0 && count((one) => one.numbers.size > 0) >= max_rooms;
-    return isFull ? "too_many_rooms" : undefined;
+  isName(name: string): boolean {
+    return name !== "" && Buffer.byteLength(name) <= this.limits.max_name_bytes;
   }
 
-  read({ room, before = Infinity }: Json): Json[] {
-    const messages = this.rooms.get(room)?.messages ?? [];
-    const end = Math.max(0, Math.min(messages.length, before - 1));
-    return messages.slice(Math.max(0, end - this.config.shown_messages), end).map(({ type: _, ...rest }) => rest);
+  refuse(request: chat.Request, command: chat.Command, reason: string): void {
+    this.reply(request, { type: "refused", room: command.room, id: "id" in command ? command.id : "", reason });
   }
 
-  // A returning client resumes at its offset. Others get the last few.
-  private join(asked: Asked): void {
-    const { room: name, name: person, after } = asked.command;
-    const room = this.roomOf(name);
-    const last = room.messages.length;
-    const log = this.roomLogs.get(name) ?? this.log;
-    const goesOn = after !== undefined && after <= last && (asked.command.log ?? log) === log;
-    const has = goesOn ? after : Math.max(0, last - this.config.shown_messages);
-    room.readers.set(asked.session, { name: person, next: has + 1, knowsWhoIsThere: false });
-    this.reply(asked, { type: "joined", room: name, log, first: has + 1, last });
-    this.onOtherPeople(name);
-  }
-
-  // A retry with a known ID gets the original number.
-  private say(asked: Asked): void {
-    const { room: name, id, text } = asked.command;
-    const room = this.roomOf(name);
-    const known = room.numbers.get(id);
-    const number = known ?? room.numbers.size + 1;
-    const from = room.readers.get(asked.session)!.name;
-    const message: Message = { type: "message", room: name, number, id, from, text, at: this.at };
-    if (known === undefined) {
-      room.numbers.set(id, number);
-      const write = { lane: "control", seq: String(++this.lastWrite), kind: "log", covers: "0" };
-      this.ready.writes.push({ ...write, records: [message] });
-    }
-    this.saving.push({ write: this.lastWrite, asked, message });
-  }
-
-  // Nobody hears a message before it is on the disk: a crash would take it back.
-  private tellWhatIsSaved(): void {
-    while (this.saving.length > 0 && this.saving[0].write <= this.persisted) {
-      const { asked, message } = this.saving.shift()!;
-      const { room: name, id, number } = message;
-      const room = this.roomOf(name);
-      if (number > room.messages.length) {
-        room.messages.push(message);
-        this.serve(name, room);
-      }
-      this.reply(asked, { type: "said", room: name, id, number });
-    }
-  }
-
-  // Sends each reader what it lacks. Slow readers catch up later.
-  private serve(name: string, room: Room): void {
-    const names = [...room.readers.values()].map((reader) => reader.name);
-    const people = [...new Set(names)].sort(byBytes);
-    for (const [session, reader] of room.readers) {
-      if (this.slow.has(session)) continue;
-      const events: Json[] = room.messages.slice(reader.next - 1);
-      if (!reader.knowsWhoIsThere) events.push({ type: "presence", room: name, people, others: 0 });
-      reader.next = room.messages.length + 1;
-      reader.knowsWhoIsThere = true;
-      for (const event of events) this.ready.pushes.push({ sessions: [session], event });
-    }
-  }
-
-  private onBacklog(session: string, full: boolean): void {
-    if (full) return void this.slow.add(session);
-    this.slow.delete(session);
-    for (const [name, room] of this.rooms) this.serve(name, room);
-  }
-
-  private leave(session: string, name: string): void {
-    const room = this.rooms.get(name);
-    if (room?.readers.delete(session)) this.onOtherPeople(name);
-    if (room?.readers.size === 0 && room.numbers.size === 0) this.rooms.delete(name);
-  }
-
-  private onOtherPeople(name: string): void {
-    const room = this.roomOf(name);
-    for (const reader of room.readers.values()) reader.knowsWhoIsThere = false;
-    this.serve(name, room);
-  }
-
-  private reply({ session, request }: Asked, result: Json): void {
-    this.ready.replies.push({ session, request, result });
-  }
-}
-
-// In the order that all the other cores have.
-function byBytes(one: string, other: string): number {
-  return Buffer.compare(Buffer.from(one), Buffer.from(other));
-}
-
-async function talkWithTheSimulator(): Promise<void> {
-  let chat = new Chat({});
-  for await (const line of createInterface({ input: process.stdin })) {
-    const told: Json = JSON.parse(line);
-    if (told.config) chat = new Chat(told.config); // a new life begins
-    process.stdout.write(`${JSON.stringify(chat.answer(told))}\n`);
+  lastIn(room: string): number {
+    return this.rooms.has(room) ? this.rooms.get(room).messages.length : 0;
   }
 }
 
@@ -327,7 +176,7 @@ class WebSocket {
 
 // ---- The server: the same core, with real people ------------------------------------------------
 
-const CONFIG = { shown_messages: 50, max_rooms: 250, max_joined: 20, max_name_bytes: 64, max_text_bytes: 4_000 };
+const CONFIG = { id: 1, broker: 1, shownMessages: 50, reportMs: 0, silenceMs: 0, askAgainMs: 0 };
 const MAX_CONNECTIONS = 1_000;
 const COMMANDS = new Map([["join", ["room", "name", "log", "after"]], ["leave", ["room"]],
   ["read", ["room", "before"]], ["say", ["room", "id", "seen", "text"]]]);
@@ -373,8 +222,8 @@ function handshake({ headers, httpVersion }: IncomingMessage, isUpgrade: boolean
     return problem(426, detail, { Upgrade: "websocket", "Sec-WebSocket-Version": "13" });
   }
   const hasKey = /^[A-Za-z0-9+/]{22}==$/.test(headers["sec-websocket-key"] ?? "");
-  if (httpVersion === "1.1" && headers.host && hasKey) return { status: 101 };
-  return problem(400, "The handshake requires HTTP/1.1, a Host and a 16-byte Sec-WebSocket-Key.");
+  if (httpVersion === "1.1" && hasKey) return { status: 101 };
+  return problem(400, "The handshake requires HTTP/1.1 and a 16-byte Sec-WebSocket-Key.");
 }
 
 // Two servers on one file would give the same number to different messages. Node has no flock(), so on Linux the
@@ -395,24 +244,66 @@ function openLocked(path: string): number {
   return file;
 }
 
+// A new file's name is stored in its folder, so syncing only the file could still lose it.
+function syncFolder(folder: string): void {
+  if (process.platform === "win32") return;
+  const descriptor = fs.openSync(folder, "r");
+  fs.fsyncSync(descriptor);
+  fs.closeSync(descriptor);
+}
+
+function defaultFile(port: number): string {
+  const folder = resolve(`data/chat-1-${port}`);
+  fs.mkdirSync(folder, { recursive: true });
+  for (const parent of ["data", "."]) syncFolder(parent);
+  return join(folder, "messages.jsonl");
+}
+
+const plainHost = (name: string): string => name.replace(/[ [\]]/g, "").toLowerCase();
+
 class Server {
   private chat = new Chat(CONFIG);
   private sockets = new Map<string, WebSocket>(); // by session
   private lastSession = 0;
+  private hosts: string[];
+  private log = 1; // names the history in the file
+  private roomLogs = new Map<string, number>(); // replaces it for rooms that were once deleted
   private file: number | undefined;
 
-  constructor(path: string | undefined, restored: boolean) {
+  constructor(path: string | undefined, restored: boolean, hosts: string[]) {
+    this.hosts = ["localhost", "127.0.0.1", "::1", ...hosts].map(plainHost).filter((name) => name !== "");
     this.file = path === undefined ? undefined : openLocked(path);
+    if (path !== undefined) syncFolder(dirname(path));
     const records = path === undefined ? [] : this.readFile(path);
-    if (restored || records.length === 0) records.push(this.openLog());
-    this.tell({ type: "start", recovered: { log: [{ records }], last_control: "0" } });
+    for (const record of records) this.apply(record);
+    if (restored || records.length === 0) this.openLog();
     setInterval(() => this.watch(), 100);
   }
 
-  private openLog(room?: string): Json {
+  // Starts a new log for one room, deleting its messages, or for all rooms, keeping theirs.
+  private openLog(room?: string): void {
     const opened = { type: "opened", log: randomInt(1, 2 ** 32), room };
     this.save([opened]);
-    return opened;
+    this.apply(opened);
+  }
+
+  private apply({ type, ...record }: Json): void {
+    if (type === "message") {
+      this.chat.onStart([record as chat.Message]);
+    } else if (record.room !== undefined) {
+      this.roomLogs.set(record.room, record.log);
+      for (const connection of this.chat.rooms.get(record.room).readers.keys()) {
+        this.sockets.get(String(connection))?.close(1013, "The room was deleted.");
+      }
+      this.chat.rooms.delete(record.room);
+    } else {
+      this.log = record.log;
+      this.roomLogs.clear();
+    }
+  }
+
+  private logOf(room: string): number {
+    return this.roomLogs.get(room) ?? this.log;
   }
 
   // Half a line at the end is of a write that a crash cut off: nobody was told of it.
@@ -439,12 +330,13 @@ class Server {
 
   // Tells the core what has happened, and does what it wants done.
   private tell(input: Json): void {
-    const { ready } = this.chat.answer({ now: { wall: String(Date.now() * 1000) }, input });
-    for (const { session, result } of ready.replies) this.send(session, result);
+    const { ready } = this.chat.step({ now: { mono: "0", wall: String(Date.now() * 1000) }, input } as Line);
+    for (const { session, result } of ready.replies) {
+      this.send(session, result.type === "joined" ? { ...result, log: this.logOf(result.room) } : result);
+    }
     for (const { sessions, event } of ready.pushes) {
       for (const session of sessions) this.send(session, event);
     }
-    for (const session of ready.closes) this.sockets.get(session)?.close(1013, "The room was deleted.");
     for (const { seq, records } of ready.writes) {
       this.save(records);
       this.tell({ type: "persisted", lane: "control", seq });
@@ -479,7 +371,11 @@ class Server {
   }
 
   route(request: IncomingMessage, isUpgrade: boolean): Reply {
-    const { method, url = "", headers: { origin, host = "" } } = request;
+    const { method, url = "", headers: { origin } } = request;
+    const { host = request.httpVersion === "1.0" ? "localhost" : "" } = request.headers; // only HTTP/1.1 requires it
+    if (!this.hosts.includes(plainHost(host.replace(/:\d+$/, "")))) {
+      return problem(421, "This server does not accept that Host header. To allow it, use --allow-host NAME.");
+    }
     const [path] = url.split("?");
     if (path === "/chat" && origin !== undefined && URL.parse(origin)?.host !== host.toLowerCase()) {
       return problem(403, "Origin does not match Host. A proxy must forward the Host header, with its port.");
@@ -505,8 +401,8 @@ class Server {
     }
     const unsupported = WRITE_MODIFIERS.find((name) => name in headers);
     if (unsupported) return problem(400, `The ${unsupported} header is not supported. Nothing was changed.`);
-    if (this.chat.read({ room }).length === 0) return problem(404, "No such room.");
-    this.tell(this.openLog(room));
+    if (this.chat.lastIn(room) === 0) return problem(404, "No such room.");
+    this.openLog(room);
     return { status: 204 };
   }
 
@@ -535,6 +431,9 @@ class Server {
     } catch (error) {
       return this.send(session, { type: "misunderstood", detail: (error as Error).message.toWellFormed() });
     }
+    const log = this.logOf(command.room);
+    // The client's offset may belong to another history.
+    if ((command.log ?? log) !== log || command.after > this.chat.lastIn(command.room)) delete command.after;
     this.tell({ type: "request", session, request: "0", command });
   }
 }
@@ -549,19 +448,28 @@ function pageFile(path: string): Reply {
   return { status: 200, headers, body: fs.readFileSync(file, "utf8") };
 }
 
-const USAGE = `./lab run node examples/03-chat/server.ts [--port 4310] [--host 127.0.0.1] [--file FILE] [--restored]
+const USAGE = `./lab run node examples/03-chat/server.ts [--port 4310] [--host 127.0.0.1] [--allow-host NAME]...
+  [--file FILE | --in-memory] [--restored]
 
-A chat server with rooms, ordered history and presence. It stores messages in FILE, or else in memory
-only. Use --restored once after restoring FILE from a backup. With no flags and piped input, it runs
-as a simulator core: ./lab sim chat --core 'node server.ts'`;
+A chat server with rooms, ordered history and presence. It stores messages in FILE, by default in
+data/chat-1-PORT; with --in-memory, it loses them on exit. Use --restored once after restoring FILE from
+a backup. --allow-host also accepts that name in the Host header (default: the names in LAB_ALLOW_HOSTS).
+With no flags and piped input, it runs as a simulator core: ./lab sim chat --core 'node server.ts'`;
 
 function main(): void {
   const text = { type: "string" } as const;
   const toggle = { type: "boolean" } as const;
-  const options = { port: text, host: text, file: text, restored: toggle, help: toggle };
-  const { port = "4310", host = "127.0.0.1", file, restored = false, help } = parseArgs({ options }).values;
-  if (help) return console.log(USAGE);
-  const server = new Server(file, restored);
+  const texts = { type: "string", multiple: true } as const;
+  const options = { port: text, host: text, "allow-host": texts, file: text, "in-memory": toggle, restored: toggle,
+    help: toggle };
+  const flags = parseArgs({ options }).values;
+  const { port = "4310", host = "127.0.0.1", restored = false } = flags;
+  if (flags.help) return console.log(USAGE);
+  if (!/^\d+$/.test(port) || Number(port) > 65535) throw new Error("--port must be a number up to 65535");
+  if (flags["in-memory"] && flags.file !== undefined) throw new Error("--in-memory excludes --file");
+  const file = flags["in-memory"] ? undefined : (flags.file ?? defaultFile(Number(port)));
+  const allowed = flags["allow-host"] ?? process.env.LAB_ALLOW_HOSTS?.split(",") ?? [];
+  const server = new Server(file, restored, [host, ...allowed]);
   for (const signal of ["SIGINT", "SIGTERM"]) process.on(signal, () => server.shutDown());
   const http = createServer((request, response) => {
     const { status, headers, body } = server.route(request, false);
@@ -583,7 +491,7 @@ function fail(error: unknown): void {
 }
 
 if (process.argv.length === 2 && fs.fstatSync(0).isFIFO()) {
-  await talkWithTheSimulator();
+  chat.run((config) => new Chat(config));
 } else {
   process.on("uncaughtException", fail);
   main();

@@ -1,4 +1,4 @@
-"""The chat's servers in one file, server.py and server.ts, and the client in TypeScript that talks with any server."""
+"""The chat's standalone servers, server.py and server.ts, and the client in TypeScript that talks with any server."""
 
 import re
 import socket
@@ -22,11 +22,11 @@ HANDSHAKE = (
 class Running:
     """A process that is written lines, and all the lines that it has said."""
 
-    def __init__(self, test, *command):
+    def __init__(self, test, *command, cwd=None):
         self.file = test.folder / f"said-{len(list(test.folder.iterdir()))}"
         with self.file.open("w") as said:
             self.process = subprocess.Popen(
-                [*map(str, command)], stdin=subprocess.PIPE, stdout=said, stderr=said, text=True
+                [*map(str, command)], stdin=subprocess.PIPE, stdout=said, stderr=said, text=True, cwd=cwd
             )
         test.addCleanup(self.end)
 
@@ -94,7 +94,7 @@ class ChatInOneFile(RealTest):
 
     def serve(self, name: str, *flags) -> Running:
         port = self.address.split(":")[1]
-        server = Running(self, *SERVERS[name](), CHAT / name, "--port", port, *flags)
+        server = Running(self, *SERVERS[name](), CHAT / name, "--port", port, *flags, cwd=self.folder)
         server.wait_for("The chat is at")
         return server
 
@@ -120,6 +120,30 @@ class ChatInOneFile(RealTest):
                 self.assertEqual(self.member("Zoe").heard(), said)
                 self.assertEqual(pat.heard(), [])
                 server.end()
+
+    def test_without_a_file_messages_are_kept_unless_in_memory_is_asked_for(self):
+        default = self.folder / f"data/chat-1-{self.address.split(':')[1]}/messages.jsonl"
+        for name in SERVERS:
+            server = self.serve(name, "--in-memory")
+            self.assertFalse(default.parent.parent.exists())
+            server.end()
+        for name in SERVERS:
+            server = self.serve(name)
+            server.wait_for(str(default))
+            ann = self.member("Ann")
+            ann.say(name)
+            ann.wait_for(f"Ann: {name}")
+            ann.end()
+            server.end()
+        self.serve("server.py")
+        self.assertEqual(self.member("Zoe").heard(), ["Ann: server.py", "Ann: server.ts"])
+
+    def test_only_known_names_are_accepted_as_the_host(self):
+        for name in SERVERS:
+            server = self.serve(name, "--allow-host", "chat.example")
+            for host, status in {"localhost:1": 101, "[::1]:1": 101, "Chat.Example": 101, "other.example": 421}.items():
+                self.assertIn(f"HTTP/1.1 {status}", self.connect(host=host)[1], (name, host))
+            server.end()
 
     def test_a_file_that_is_in_use_is_refused_in_either_language(self):
         file = self.folder / "messages.jsonl"
@@ -153,10 +177,10 @@ class ChatInOneFile(RealTest):
                 ann.wait_for("Ann: Still here")
                 server.end()
 
-    def connect(self, headers="") -> tuple[socket.socket, str]:
+    def connect(self, headers="", host=None) -> tuple[socket.socket, str]:
         connection = socket.create_connection(self.address.split(":"))
         self.addCleanup(connection.close)
-        connection.sendall(HANDSHAKE.format(self.address, headers).encode())
+        connection.sendall(HANDSHAKE.format(host or self.address, headers).encode())
         answer = b""
         while not answer.endswith(b"\r\n\r\n") and (more := connection.recv(1)):
             answer += more

@@ -19,7 +19,7 @@ class Room {
   readers = new Map<chat.Connection, Reader>();
 }
 
-class Chat extends chat.Node {
+export class Chat extends chat.Node {
   // ANCHOR: exercise-rooms-Chat
   rooms = new chat.DefaultMap<string, Room>(() => new Room());
   // ANCHOR_END: exercise-rooms-Chat
@@ -152,5 +152,5 @@ class Chat extends chat.Node {
   }
 }
 
-chat.run((config) => new Chat(config));
+if (import.meta.main ?? true) chat.run((config) => new Chat(config));
 // ANCHOR_END: all

@@ -1,0 +1,1 @@
+stages/3-history/chat.py

@@ -32,7 +32,7 @@ def main() -> int:
     for number in range(1, flags.count + 1):
         if stopping.is_set():
             break
-        # Every retry carries the same key, so the full broker stores the task only once.
+        # Every retry carries the same key, so the broker stores the task only once.
         task = {"payload": {"photo": f"photo-{number}.jpg", "width": 320},
                 "idempotency_key": f"{run}-{number}"}
         answered = broker.ask("/tasks", task)

@@ -11,7 +11,7 @@ const url = `http://${flags.server}/queues/${encodeURIComponent(flags.queue)}/ta
 const run = randomUUID();
 
 for (let number = 1; number <= flags.count && !stopping(); ++number) {
-  // Every retry carries the same key, so the full broker stores the task only once.
+  // Every retry carries the same key, so the broker stores the task only once.
   const payload = { photo: `photo-${number}.jpg`, width: 320 };
   const task = { payload, idempotency_key: `${run}-${number}` };
   const answer = await ask(url, task);

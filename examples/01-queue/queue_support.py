@@ -1,7 +1,7 @@
 """Connects your broker to its host: the simulator, or a real server. You do not need to change this file.
 
 To write a broker you need the commands, the results and the public methods of Broker. The rest translates them to the
-line protocol of src/reference/any-language.md. All times are in milliseconds.
+line protocol of src/reference/any-language.md, and handles idempotency keys. All times are in milliseconds.
 """
 
 import base64
@@ -11,6 +11,7 @@ import os
 import random
 import shlex
 import sys
+from collections import OrderedDict
 from dataclasses import dataclass
 from typing import Any, get_args
 
@@ -322,6 +323,7 @@ class Core:
         self.wall = 0  # the wall clock, which may jump
         self._ready: dict[str, list[Json]] = {}
         self._output_places: dict[str, list[str]] = {}  # only in a run that is being explained
+        self.__keys = _Keys(self)
 
     def step(self, event: Json) -> None:
         """Handles one event. Its "type" determines its other fields:
@@ -343,6 +345,7 @@ class Core:
         return []
 
     def reply(self, request: Json, result: Json) -> None:
+        result = self.__keys.on_reply(Caller(request["session"], request["request"]), result)
         self.__emit("replies", {"session": request["session"], "request": request["request"], "result": result})
 
     def write(self, seq: int, records: list[Json]) -> None:
@@ -360,7 +363,7 @@ class Core:
         task_dropped
         """
         write = {"lane": "control", "seq": str(seq), "kind": "log", "covers": "0"}
-        self.__emit("writes", {**write, "records": list(records)})
+        self.__emit("writes", {**write, "records": [*records, *self.__keys.on_write(seq, records)]})
 
     def __emit(self, name: str, item: Json) -> None:
         self._ready[name].append(item)
@@ -373,15 +376,137 @@ class Core:
         self._ready = {"replies": [], "writes": [], "loads": [], "messages": [], "pushes": [], "closes": []}
         if line["input"]["type"] == "start":
             self.incarnation = line["input"]["incarnation"]
+            _check_readable(line["input"]["recovered"])
         answer: Json = {"ready": self._ready}
         if "locate" in line:
             self._output_places = answer["places"] = {"replies": [], "writes": []}
-        self.step(line["input"])
+        self.__keys.step(line["input"])
         if (timeout := self.next_timeout()) is not None:
             answer["next_timeout"] = str(timeout)
         if "show" in line:
             answer["queues"] = self.queue_infos()
         return answer
+
+
+def _check_readable(recovered: Json) -> None:
+    types = {record["type"] for write in recovered["log"] for record in write["records"]}
+    if recovered["snapshot"] or types - {*_KINDS, *_KEY_RECORDS}:
+        raise SystemExit("The data folder has a snapshot or settings that only the full broker can read. "
+                         "No tasks were changed. Start the full broker, or use another data folder.")
+
+
+_KEY_RECORDS = ("key_used", "keys_forgotten")
+
+
+@dataclass(slots=True)
+class _Upload:
+    """A task that a client has sent. Its repeats share this object."""
+
+    queue: str
+    key: str  # empty if it has none
+    at: int  # by the wall clock
+    task: str | None = None  # its ID, once the core has chosen one
+    write: int = 0  # the seq of the write that has it
+
+
+class _Keys:
+    """Idempotency keys. This stands between a core and its host, and passes on only tasks that are not repeats."""
+
+    def __init__(self, core: Core) -> None:
+        self.core = core
+        self.known: OrderedDict[tuple[str, str], _Upload] = OrderedDict()  # by queue and key, the oldest first
+        self.expired = 0  # the number of keys that have expired, but that the log still counts
+        self.durable = 0
+        self.held: list[Json] = []  # requests that wait for the outcome of an earlier request with the same key
+        self.unanswered: dict[Caller, tuple[list[_Upload], list[_Upload]]] = {}  # all its tasks, and the new ones
+
+    def step(self, event: Json) -> None:
+        match event["type"]:
+            case "start":
+                event = event | {"recovered": self.recover(event["recovered"])}
+            case "persisted":
+                self.durable = int(event["seq"])
+            case "closed":
+                self.held = [request for request in self.held if request["session"] != event["session"]]
+                for caller in [caller for caller in self.unanswered if caller.session == event["session"]]:
+                    self.finish(caller)
+        if event["type"] == "request" and event["command"]["type"] == "enqueue":
+            self.held.append(event)
+        else:
+            self.core.step(event)
+        held, self.held = self.held, []
+        for request in held:
+            self.enqueue(request, request["command"])
+
+    def recover(self, recovered: Json) -> Json:
+        """Returns the log without the keys."""
+        self.durable, log = int(recovered["last_control"]), []
+        for write in recovered["log"]:
+            for record in write["records"]:
+                if record["type"] == "key_used":
+                    name = record["queue"], record["key"]
+                    self.known[name] = _Upload(*name, int(record["at"]), record["task"], self.durable)
+                elif record["type"] == "keys_forgotten":
+                    for _ in range(int(record["count"])):
+                        self.known.popitem(last=False)
+            log.append(write | {"records": [one for one in write["records"] if one["type"] not in _KEY_RECORDS]})
+        return recovered | {"log": log}
+
+    def enqueue(self, request: Json, command: Json) -> None:
+        config, now, queue = self.core.config, self.core.wall, command["queue"]
+        while self.known and next(iter(self.known.values())).at + config["key_window_ms"] * MS <= now:
+            self.expired += self.known.popitem(last=False)[1].write > 0
+        names = {(queue, task["key"]) for task in command["tasks"] if task["key"]}
+        repeats = [self.known[name] for name in names if name in self.known]
+        if any(upload.task is None or upload.write > self.durable for upload in repeats):
+            return self.held.append(request)
+        if len(names) > len(repeats) and len(self.known) + len(names) - len(repeats) > config["max_keys"]:
+            return self.core.reply(request, {"type": "refused", "reason": "too_many_keys"})
+        uploads, new, tasks = [], [], []
+        for task in command["tasks"]:
+            if not (upload := self.known.get((queue, task["key"]))):
+                new.append(upload := _Upload(queue, task["key"], now))
+                tasks.append(task)
+            if upload.key:
+                self.known[queue, upload.key] = upload
+            uploads.append(upload)
+        self.unanswered[Caller(request["session"], request["request"])] = uploads, new
+        if uploads and not new:
+            return self.core.reply(request, {"type": "enqueued", "tasks": []})
+        self.core.step(request | {"command": command | {"tasks": tasks}})
+
+    def on_write(self, seq: int, records: list[Json]) -> list[Json]:
+        """Returns the keys of the tasks in this write, so that a crash keeps both or neither."""
+        keys: list[Json] = []
+        unwritten = (upload for _, new in self.unanswered.values() for upload in new if upload.task is None)
+        for record, upload in zip((one for one in records if one["type"] == "task_enqueued"), unwritten, strict=False):
+            upload.task, upload.write = record["task"], seq
+            if upload.key:
+                keys.append({"type": "key_used", "queue": upload.queue, "key": upload.key, "task": upload.task,
+                             "at": str(upload.at)})
+        if keys and self.expired:
+            keys.insert(0, {"type": "keys_forgotten", "count": str(self.expired)})
+            self.expired = 0
+        return keys
+
+    def on_reply(self, caller: Caller, result: Json) -> Json:
+        """Adds the IDs of the repeats to the core's result."""
+        if caller not in self.unanswered:
+            return result
+        uploads, new = self.unanswered[caller]
+        if result["type"] == "enqueued":
+            for upload, task in zip(new, result["tasks"], strict=False):
+                upload.task = task
+            if len(new) < len(uploads):
+                result = result | {"tasks": [upload.task for upload in uploads if upload.task is not None]}
+        self.finish(caller)
+        return result
+
+    def finish(self, caller: Caller) -> None:
+        """Frees the keys of tasks that were not stored, so that a retry can store them."""
+        for upload in self.unanswered.pop(caller)[1]:
+            if upload.task is None:
+                self.known.pop((upload.queue, upload.key), None)
 
 
 def _caller() -> str:

@@ -10,6 +10,7 @@ import time
 from client import NOT_A_BROKER, Broker, address, stop_event
 
 WAIT_MS = 1000  # long-polling timeout; stopping an idle worker can take this long
+IDLE_MS = 100  # the minimum time between requests that find no task
 
 
 def is_thumbnail(payload) -> bool:
@@ -34,6 +35,7 @@ class Worker:
     def run(self) -> int:
         request = {"worker": self.flags.name, "visibility_ms": self.flags.visibility_ms}
         while not self.stopping.is_set():
+            asked_at = time.monotonic()
             answered = self.broker.ask("/leases", {**request, "wait_ms": WAIT_MS})
             if answered is None:
                 break
@@ -43,6 +45,8 @@ class Worker:
                 return 1
             for task in answer["tasks"]:
                 self.do(task)
+            if not answer["tasks"]:  # a broker without long polling replies at once
+                self.stopping.wait(asked_at + IDLE_MS / 1000 - time.monotonic())
         return 0
 
     def do(self, task: dict):

@@ -6,6 +6,7 @@
 import { ask, notABroker, pause, readFlags, stopping } from "./client.ts";
 
 const waitMs = 1_000; // long-polling timeout; stopping an idle worker can take this long
+const idleMs = 100; // the minimum time between requests that find no task
 
 type Task = { id: string; lease: string; payload: any };
 
@@ -68,6 +69,7 @@ async function doTask(task: Task): Promise<void> {
 
 while (!stopping()) {
   const request = { worker: flags.name, visibility_ms, wait_ms: waitMs };
+  const askedAt = performance.now();
   const answer = await ask(`${queue}/leases`, request);
   if (answer === undefined) break;
   if (answer.status !== 200 || !Array.isArray(answer.body.tasks)) {
@@ -76,5 +78,7 @@ while (!stopping()) {
     break;
   }
   for (const task of answer.body.tasks) await doTask(task);
+  // A broker without long polling replies at once.
+  if (answer.body.tasks.length === 0) await pause(Math.max(0, askedAt + idleMs - performance.now()));
 }
 // ANCHOR_END: all

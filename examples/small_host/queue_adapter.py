@@ -12,6 +12,7 @@ from .log import Json
 from .options import read_options
 
 CONFIG = {"max_queue_length": 100_000, "default_attempts": 5, "backoff_ms": 1000, "max_backoff_ms": 300_000,
+          "max_keys": 1_000_000, "key_window_ms": 3_600_000,
           "max_waiting": 512}  # long polls; this host has no more connections than that
 MAX_PAYLOAD_BYTES = 64 * 2**10
 MAX_BATCH = 100
@@ -28,6 +29,7 @@ REFUSALS = {
     "no_such_task": (404, "This queue has no such task."),
     "stale_lease": (409, "The task is completed, or no longer held under this lease."),
     "queue_full": (429, "The queue is full; retry later."),
+    "too_many_keys": (429, "The limit of idempotency keys is reached; retry when old keys have expired."),
 }
 
 
@@ -44,8 +46,13 @@ class QueueHost(Host):
         tasks = fields(body, "tasks")["tasks"] if isinstance(body, dict) and "tasks" in body else [body]
         if not isinstance(tasks, list) or not 1 <= len(tasks) <= MAX_BATCH:
             raise BadRequest(f'"tasks" must be an array of 1 to {MAX_BATCH} tasks.')
-        command = {"type": "enqueue", "queue": checked_name("queue", queue), "tasks": list(map(new_task, tasks))}
-        return response_to(await self.ask(command))
+        tasks = list(map(new_task, tasks))
+        if (header := request.headers.get("idempotency-key")) is not None:
+            key = checked_idempotency_key(re.sub(r'^"(.*)"$', r"\1", header))
+            if len(tasks) != 1 or tasks[0]["key"] not in ("", key):
+                raise BadRequest("Idempotency-Key needs exactly one task, with no other idempotency_key.")
+            tasks[0]["key"] = key
+        return response_to(await self.ask({"type": "enqueue", "queue": checked_name("queue", queue), "tasks": tasks}))
 
     async def lease(self, request: Request, queue: str) -> Response:
         body = fields(json_in(request), "worker", "max", "visibility_ms", "wait_ms")
@@ -101,6 +108,12 @@ def checked_name(kind: str, name: object) -> str:
     return name
 
 
+def checked_idempotency_key(key: object) -> str:
+    if not isinstance(key, str) or not re.fullmatch(r"[!-~]{1,200}", key):
+        raise BadRequest("An idempotency key has 1 to 200 visible ASCII characters.")
+    return key
+
+
 def check_depth(value: object, depth: int = 0) -> None:
     """A payload that is too deeply nested to encode would fail every lease request that includes it."""
     if depth > MAX_DEPTH:
@@ -112,9 +125,7 @@ def check_depth(value: object, depth: int = 0) -> None:
 
 def new_task(value: object) -> Json:
     task = fields(value, "payload", "delay_ms", "max_attempts", "idempotency_key")
-    key = task.pop("idempotency_key", "")
-    if not isinstance(key, str):
-        raise BadRequest('"idempotency_key" must be a string.')
+    key = checked_idempotency_key(task.pop("idempotency_key")) if "idempotency_key" in task else ""
     check_depth(task["payload"])
     payload = json.dumps(task["payload"], ensure_ascii=False, separators=(",", ":")).encode(errors="backslashreplace")
     if len(payload) > MAX_PAYLOAD_BYTES:

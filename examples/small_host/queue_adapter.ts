@@ -7,6 +7,7 @@ import type { Json } from "./log.ts";
 import { readOptions } from "./options.ts";
 
 const CONFIG = { max_queue_length: 100_000, default_attempts: 5, backoff_ms: 1000, max_backoff_ms: 300_000,
+  max_keys: 1_000_000, key_window_ms: 3_600_000,
   max_waiting: 512 }; // long polls; this host has no more connections than that
 const MAX_PAYLOAD_BYTES = 64 * 2 ** 10;
 const MAX_BATCH = 100;
@@ -23,6 +24,7 @@ const REFUSALS: Record<string, [number, string]> = {
   no_such_task: [404, "This queue has no such task."],
   stale_lease: [409, "The task is completed, or no longer held under this lease."],
   queue_full: [429, "The queue is full; retry later."],
+  too_many_keys: [429, "The limit of idempotency keys is reached; retry when old keys have expired."],
 };
 
 class QueueHost extends Host {
@@ -41,6 +43,14 @@ class QueueHost extends Host {
       throw new BadRequest(`"tasks" must be an array of 1 to ${MAX_BATCH} tasks.`);
     }
     const command = { type: "enqueue", queue: checkedName("queue", queue), tasks: tasks.map(newTask) };
+    const header = request.headers["idempotency-key"];
+    if (header !== undefined) {
+      const key = checkedIdempotencyKey(String(header).replace(/^"(.*)"$/, "$1"));
+      if (tasks.length !== 1 || !["", key].includes(command.tasks[0].key)) {
+        throw new BadRequest("Idempotency-Key needs exactly one task, with no other idempotency_key.");
+      }
+      command.tasks[0].key = key;
+    }
     return responseTo(await this.ask(request, command));
   }
 
@@ -113,6 +123,11 @@ function checkedName(kind: string, name: unknown): string {
   throw new BadRequest(`A ${kind}'s name has 1 to 100 letters, digits, '-', '_' and '.', and no '.' first.`);
 }
 
+function checkedIdempotencyKey(key: unknown): string {
+  if (typeof key === "string" && /^[!-~]{1,200}$/.test(key)) return key;
+  throw new BadRequest("An idempotency key has 1 to 200 visible ASCII characters.");
+}
+
 /** A payload that is too deeply nested to encode would fail every lease request that includes it. */
 function checkDepth(value: unknown, depth = 0): void {
   if (depth > MAX_DEPTH) throw new BadRequest(`A payload is nested more than ${MAX_DEPTH} levels deep.`);
@@ -121,8 +136,8 @@ function checkDepth(value: unknown, depth = 0): void {
 
 function newTask(value: unknown): Json {
   const task = fields(value, "payload", "delay_ms", "max_attempts", "idempotency_key");
-  const { idempotency_key: key = "", delay_ms, max_attempts } = task;
-  if (typeof key !== "string") throw new BadRequest('"idempotency_key" must be a string.');
+  const { delay_ms, max_attempts } = task;
+  const key = "idempotency_key" in task ? checkedIdempotencyKey(task.idempotency_key) : "";
   checkDepth(task.payload);
   const payload = Buffer.from(JSON.stringify(task.payload));
   if (payload.length > MAX_PAYLOAD_BYTES) throw new BadRequest(`A payload exceeds ${MAX_PAYLOAD_BYTES} bytes.`, 413);

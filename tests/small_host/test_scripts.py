@@ -63,6 +63,25 @@ class ScriptTests(RaftHostTests, HomeworkTests):
         for task, verb, status in [(2, "ack", 409), (1, "extend", 204), (1, "nack", 204), (1, "ack", 409)]:
             self.assertEqual(broker.ask("POST", f"{TASKS}/{task}/{verb}", {"lease": first["lease"]}).status, status)
 
+    def test_an_idempotency_key_stores_a_task_once(self):
+        def enqueue(*keys):
+            tasks = [{"payload": key, "idempotency_key": key} for key in keys]
+            return broker.ask("POST", TASKS, {"tasks": tasks}).json["ids"]
+
+        for core in ("01-queue/queue", "01-queue/stages/1-fifo/queue", "01-queue/stages/4-log/queue"):
+            broker = self.server(core)
+            self.assertEqual([enqueue("owl"), enqueue("wren", "owl", "wren")], [["1"], ["2", "1", "2"]])
+            self.assertEqual(broker.ask("POST", TASKS, {"payload": 1}, {"Idempotency-Key": '"owl"'}).json["ids"], ["1"])
+            other_queue = broker.ask("POST", "/queues/mail/tasks", {"payload": 1, "idempotency_key": "owl"})
+            self.assertEqual(other_queue.json["ids"], ["3"])
+        broker.cut_power()
+        broker.start()
+        self.assertEqual(enqueue("wren", "lark"), ["2", "4"])
+        leased = broker.ask("POST", LEASES, {"worker": "ann", "max": 10}).json["tasks"]
+        self.assertEqual([task["payload"] for task in leased], ["owl", "wren", "lark"])
+        conflict = broker.ask("POST", TASKS, {"payload": 1, "idempotency_key": "owl"}, {"Idempotency-Key": "wren"})
+        self.assertEqual(conflict.status, 400)
+
     def test_a_worker_that_disconnects_while_it_waits_gets_no_task(self):
         broker, body = self.server("01-queue/queue"), json.dumps({"worker": "gone", "wait_ms": 30_000})
         with socket.create_connection(("127.0.0.1", broker.port)) as client:
@@ -78,7 +97,8 @@ class ScriptTests(RaftHostTests, HomeworkTests):
         broker = self.server("01-queue/queue")
         tasks = [b"", b"[]", b"null", b'{"payload": NaN}', b'{"payload": "\xff"}', b"[" * 100_000, {"tasks": []},
                  b'{"payload": %s}' % (b"[" * 900 + b"]" * 900), {"payload": 1, "delay": 1},
-                 {"payload": 1, "delay_ms": True}, {"tasks": [{"payload": 1}, {}]}]
+                 {"payload": 1, "delay_ms": True}, {"tasks": [{"payload": 1}, {}]},
+                 *({"payload": 1, "idempotency_key": key} for key in (7, "", "a b", "k" * 201))]
         others = [(LEASES, {"worker": 7}), (LEASES, {"worker": "ann", "max": 0}), (f"{TASKS}/1/ack", {"lease": "x"}),
                   ("/queues/a%20b/tasks", {"payload": 1})]
         for path, body in [(TASKS, body) for body in tasks] + others:

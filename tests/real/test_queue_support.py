@@ -1,0 +1,115 @@
+"""What the queue's support files do for a broker in Python or TypeScript: idempotency keys, and another core's data."""
+
+import json
+import re
+import shlex
+import subprocess
+import time
+import unittest
+
+from realtest import RealTest, wait_for
+from test_any_language import EXAMPLE, core
+
+CONFIG = {"default_attempts": 5, "backoff_ms": 1000, "max_backoff_ms": 1000, "max_keys": 2, "key_window_ms": 60_000}
+EMPTY = {"snapshot": [], "covered": "0", "log": [], "last_control": "0", "last_bulk": "0"}
+
+
+class SupportTests:
+    language: str
+    seconds = 0
+
+    @property
+    def command(self):
+        return core(self.language, EXAMPLE / "stages/4-log")
+
+    def start_core(self, log=()):
+        """Plays the host, so that the test decides when a write is durable and what time it is."""
+        pipes = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE, "text": True}
+        self.process = self.enterContext(subprocess.Popen(shlex.split(self.command), **pipes))
+        self.log = list(log)
+        recovered = EMPTY | {"log": self.log, "last_control": str(len(self.log))}
+        self.tell({"type": "start", "incarnation": "1", "recovered": recovered}, config=CONFIG, seed="1")
+
+    def tell(self, event, **more):
+        """Returns the IDs or the reason in each reply, by session."""
+        now = str(self.seconds * 10**6)
+        line = json.dumps({"now": {"mono": now, "wall": now}, "input": event, **more})
+        print(line, file=self.process.stdin, flush=True)
+        ready = json.loads(self.process.stdout.readline())["ready"]
+        self.log += ready["writes"]
+        return {one["session"]: one["result"].get("reason") or one["result"]["tasks"] for one in ready["replies"]}
+
+    def enqueue(self, session, *keys):
+        tasks = [{"payload": "", "delay_ms": 0, "max_attempts": 0, "key": key} for key in keys]
+        command = {"type": "enqueue", "queue": "mail", "tasks": tasks}
+        return self.tell({"type": "request", "session": session, "request": "1", "command": command})
+
+    def sync(self):
+        return self.tell({"type": "persisted", "lane": "control", "seq": str(len(self.log))})
+
+    def stored(self, *keys):
+        return (self.enqueue("1", *keys) or self.sync())["1"]
+
+    def test_a_key_is_in_its_tasks_write_and_a_repeat_waits_for_that_write(self):
+        self.start_core()
+        self.assertEqual([self.enqueue(session, "owl") for session in "123"], [{}, {}, {}])
+        for session in "12":
+            self.tell({"type": "closed", "session": session})
+        [write] = self.log
+        self.assertEqual([record["type"] for record in write["records"]], ["task_enqueued", "key_used"])
+        self.assertEqual(self.sync(), {"3": ["1"]})
+
+    def test_tasks_without_keys_are_never_repeats(self):
+        self.start_core()
+        self.assertEqual([self.stored("", "owl", ""), self.stored("", "owl")], [["1", "2", "3"], ["4", "2"]])
+
+    def test_keys_are_limited_and_expire_and_a_restart_changes_neither(self):
+        self.start_core()
+        self.stored("owl")
+        self.seconds = 59
+        self.assertEqual([self.stored(key) for key in ("wren", "lark", "owl")], [["2"], "too_many_keys", ["1"]])
+        self.seconds = 60
+        self.assertEqual(self.stored("owl"), ["3"])
+        self.start_core(self.log)
+        self.assertEqual([self.stored(key) for key in ("wren", "lark", "owl")], [["2"], "too_many_keys", ["3"]])
+        self.seconds = 119
+        self.assertEqual(self.stored("lark", "owl"), ["4", "3"])
+
+    def test_the_full_broker_reads_keys_that_have_expired_and_were_used_again(self):
+        data, owl = ("--data-dir", self.folder), {"payload": 1, "idempotency_key": "owl"}
+        broker = self.broker(*data, "--core", self.command, "--key-window-ms", 1000)
+        wait_for(lambda: broker.ask_json("POST", "/queues/mail/tasks", owl)["ids"] == ["2"], "the key to expire")
+        broker.kill()
+        self.assertEqual(self.broker(*data).ask_json("POST", "/queues/mail/tasks", owl)["ids"], ["2"])
+
+    def test_a_snapshot_or_an_unknown_record_is_refused(self):
+        for found in ({"snapshot": [{"type": "tasks_numbered"}]}, {"log": [{"records": [{"type": "queue_set"}]}]}):
+            start = {"type": "start", "incarnation": "1", "recovered": EMPTY | found}
+            line = json.dumps({"now": {"mono": "0", "wall": "0"}, "input": start, "config": CONFIG, "seed": "1"})
+            done = subprocess.run(shlex.split(self.command), input=line, capture_output=True, text=True, check=False)
+            self.assertEqual((done.returncode, done.stdout), (1, ""))
+            self.assertIn("only the full broker can read", done.stderr)
+
+    def test_an_idle_worker_pauses_although_the_stage_replies_at_once(self):
+        broker = self.broker("--core", self.command)
+        interpreter, *_, script = shlex.split(self.command)
+        self.start(interpreter, EXAMPLE / f"worker{script[-3:]}", "--server", broker.address)
+
+        def requests():
+            return sum(count for name, count in broker.metrics().items() if re.search("requests_total.*leases", name))
+
+        first, started = wait_for(requests, "a lease request"), time.monotonic()
+        time.sleep(1)
+        self.assertLess((requests() - first) / (time.monotonic() - started), 20)  # load can only make it lower
+
+
+class Python(SupportTests, RealTest):
+    language = "Python"
+
+
+class TypeScript(SupportTests, RealTest):
+    language = "TypeScript"
+
+
+if __name__ == "__main__":
+    unittest.main()

@@ -59,10 +59,10 @@ class Host:
     async def serve(self) -> None:
         options = self.options
         self.log = Log(options.data_dir)
-        recovered, incarnation = self.log.start(options.owner)
+        recovered, incarnation = self.log.start(options)
         self.step({"type": "start", "recovered": recovered, "incarnation": str(incarnation)})
         server = await HttpServer(options, [*self.routes(), ("GET", "/health", self.health)]).start()
-        await self.peers.start()
+        await self.peers.start(self.log)
         print(f"Listening on http://{options.listen}:{options.port}, "
               f"with data in {options.data_dir} (incarnation {incarnation})")
         if recovered["log"] or recovered["snapshot"]:

@@ -40,14 +40,14 @@ export abstract class Host {
 
   /** Ctrl-C may kill the process at any point, because everything acknowledged is already on disk. */
   async run(): Promise<void> {
-    const { listen, port, dataDir, owner } = this.options;
+    const { listen, port, dataDir } = this.options;
     try {
       this.log = await Log.open(dataDir);
-      const { recovered, incarnation } = this.log.start(owner);
+      const { recovered, incarnation } = this.log.start(this.options);
       this.step({ type: "start", recovered, incarnation: String(incarnation) });
       const health: Route = ["GET", "/health", () => jsonResponse(200, { status: "ok" })];
       await startHttpServer(this.options, [...this.routes(), health]);
-      await this.peers.start();
+      await this.peers.start(this.log);
       console.log(`Listening on http://${listen}:${port}, with data in ${dataDir} (incarnation ${incarnation})`);
       const hasWrites = recovered.log.length > 0 || recovered.snapshot.length > 0;
       if (hasWrites) console.log(`Recovered the log up to write ${recovered.last_control}`);

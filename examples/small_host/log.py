@@ -3,15 +3,20 @@
 import fcntl
 import json
 import os
+import secrets
 import sys
 import zlib
 from pathlib import Path
 from typing import Any, NoReturn
 
+from .options import Options
+
 Json = dict[str, Any]
 
 IF_DAMAGED = ("Do not delete or shorten the log, because this node would forget what it has acknowledged. Leave it "
               "down, copy your data out of any other nodes, and then start all nodes with new data folders.")
+IF_MIXED_UP = ("Start each node in the same directory and with the same --data-dir as before. If a log is gone, leave "
+               "that node down. To start over, stop all nodes and delete all data folders.")
 FOREIGN = ("is damaged at its start, or another program wrote it, such as the C++ host or an editor that changes "
            "line endings or the encoding")
 
@@ -50,21 +55,37 @@ class Log:
         for path in [self.path, *new_paths]:
             sync_folder(path.parent)
 
-    def start(self, owner: str) -> tuple[Json, int]:
+    def start(self, options: Options) -> tuple[Json, int]:
         """Records this start. Returns what the core has stored, and the incarnation: the number of starts."""
-        self.check_owner(owner)
+        self.check_owner(options.owner)
         records = self.recover()
         log = [record for record in records if record.get("lane") == "control"]
         snapshot = [record for record in records if record.get("lane") == "bulk"]
         if snapshot and snapshot[-1]["kind"] != "commit":
             stop(f"{self.path} is damaged: it ends inside its snapshot.\n{IF_DAMAGED}")
-        self.starts = [{"start": owner}] * (len(records) - len(log) - len(snapshot) + 1)
-        self.append([{"start": owner}])
+        self.starts = [*(record for record in records if "start" in record), {"start": options.owner}]
+        # The random ID of each node's log, at the node's ID minus 1. It is empty until it is known.
+        new_ids = [secrets.token_hex(8) if node == options.id else "" for node in options.members]
+        self.ids: list[str] = next((record["log_ids"] for record in reversed(records) if "log_ids" in record), new_ids)
+        self.append([self.starts[-1], {"log_ids": self.ids}])
         commit = snapshot[-1] if snapshot else {"seq": "0", "covers": "0"}
         recovered = {"log": log, "last_control": log[-1]["seq"] if log else commit["covers"],
                      "snapshot": [record for write in snapshot for record in write["records"]],
                      "covered": commit["covers"], "last_bulk": commit["seq"]}
         return recovered, len(self.starts)
+
+    def admit(self, peer: int, their_ids: list[str]) -> bool:
+        """Saves the IDs that a peer knows. If one differs from a saved ID, that node has forgotten what it stored."""
+        merged = [ours or theirs for ours, theirs in zip(self.ids, their_ids, strict=True)]
+        for node, theirs in enumerate(their_ids, 1):
+            if theirs not in ("", merged[node - 1]):
+                print(f"Ignoring node {peer}: either node {node} has lost its log, or two clusters are mixed up. "
+                      f"This node's data is in {self.path.parent.absolute()}.\n{IF_MIXED_UP}")
+                return False
+        if merged != self.ids:
+            self.append([{"log_ids": merged}])
+            self.ids = merged
+        return True
 
     def store(self, writes: list[Json]) -> None:
         """Appends to the log, unless the writes are a whole snapshot, which replaces all earlier writes."""
@@ -76,7 +97,7 @@ class Log:
         try:
             self.file.close()
             self.file = draft.open("w+b")
-            self.append([*self.starts, *writes])
+            self.append([*self.starts, {"log_ids": self.ids}, *writes])
             draft.replace(self.path)
             sync_folder(self.path.parent)
         except OSError as error:

@@ -1,8 +1,10 @@
 // The log in the data folder. Each record is one line: a checksum, a space, and JSON.
+import { randomBytes } from "node:crypto";
 import fs from "node:fs";
-import { dirname, join } from "node:path";
+import { dirname, join, resolve } from "node:path";
 import { crc32 } from "node:zlib";
 import { tryLock } from "./lock.ts";
+import type { Options } from "./options.ts";
 
 // biome-ignore lint/suspicious/noExplicitAny: each core has its own records and messages, and the host passes them on
 export type Json = Record<string, any>;
@@ -10,6 +12,9 @@ export type Json = Record<string, any>;
 const IF_DAMAGED =
   "Do not delete or shorten the log, because this node would forget what it has acknowledged. Leave it " +
   "down, copy your data out of any other nodes, and then start all nodes with new data folders.";
+const IF_MIXED_UP =
+  "Start each node in the same directory and with the same --data-dir as before. If a log is gone, leave " +
+  "that node down. To start over, stop all nodes and delete all data folders.";
 const FOREIGN =
   "is damaged at its start, or another program wrote it, such as the C++ host or an editor that changes " +
   "line endings or the encoding";
@@ -33,6 +38,7 @@ export class Log {
   readonly path: string;
   file: number;
   starts: Json[] = []; // one record for each start of the node
+  ids: string[] = []; // the random ID of each node's log, at the node's ID minus 1; empty until it is known
 
   /** Creates the folder if necessary, and locks it for as long as this process runs. */
   static async open(folder: string): Promise<Log> {
@@ -56,7 +62,7 @@ export class Log {
   }
 
   /** Records this start. Returns what the core has stored, and the incarnation: the number of starts. */
-  start(owner: string): { recovered: Json; incarnation: number } {
+  start({ owner, id, members }: Options): { recovered: Json; incarnation: number } {
     const bytes = fs.readFileSync(this.path);
     this.checkOwner(bytes, owner);
     const records = this.recover(bytes);
@@ -65,10 +71,27 @@ export class Log {
     const { kind = "commit", seq: last_bulk = "0", covers: covered = "0" } = bulk.at(-1) ?? {};
     if (kind !== "commit") stop(`${this.path} is damaged: it ends inside its snapshot.\n${IF_DAMAGED}`);
     this.starts = [...records.filter((record) => "start" in record), { start: owner }];
-    this.append([{ start: owner }]);
+    const newIds = members.map((node) => (node === id ? randomBytes(8).toString("hex") : ""));
+    this.ids = records.findLast((record) => "log_ids" in record)?.log_ids ?? newIds;
+    this.append([{ start: owner }, { log_ids: this.ids }]);
     const snapshot = bulk.flatMap((write) => write.records);
     const recovered = { log, last_control: log.at(-1)?.seq ?? covered, snapshot, covered, last_bulk };
     return { recovered, incarnation: this.starts.length };
+  }
+
+  /** Saves the IDs that a peer knows. If one differs from a saved ID, that node has forgotten what it stored. */
+  admit(peer: number, theirIds: string[]): boolean {
+    const merged = this.ids.map((ours, index) => ours || theirIds[index]);
+    const node = 1 + theirIds.findIndex((theirs, index) => theirs !== "" && theirs !== merged[index]);
+    if (node > 0) {
+      const cause = `either node ${node} has lost its log, or two clusters are mixed up`;
+      const folder = resolve(dirname(this.path));
+      console.log(`Ignoring node ${peer}: ${cause}. This node's data is in ${folder}.\n${IF_MIXED_UP}`);
+      return false;
+    }
+    if (merged.some((id, index) => id !== this.ids[index])) this.append([{ log_ids: merged }]);
+    this.ids = merged;
+    return true;
   }
 
   /** Appends to the log, unless the writes are a whole snapshot, which replaces all earlier writes. */
@@ -81,7 +104,7 @@ export class Log {
     try {
       fs.closeSync(this.file);
       this.file = fs.openSync(`${this.path}.new`, "w");
-      this.append([...this.starts, ...writes]);
+      this.append([...this.starts, { log_ids: this.ids }, ...writes]);
       fs.renameSync(`${this.path}.new`, this.path);
       syncFolder(dirname(this.path));
     } catch (error) {

@@ -1,6 +1,7 @@
 """TCP connections to the other nodes. A node sends on the connections that it opens, and receives on those it accepts.
 
 Each message is one line of JSON. Cores expect messages to be lost, so nothing here retries a message.
+The first message on a connection is a hello, with the IDs of the logs that its sender knows.
 """
 
 import asyncio
@@ -12,7 +13,7 @@ from collections.abc import Callable
 from contextlib import closing, suppress
 
 from .http_server import disconnected
-from .log import Json
+from .log import Json, Log
 from .options import Options
 
 MAX_LINE_BYTES = 16 * 2**20
@@ -55,7 +56,8 @@ class Peers:
         self.outgoing: dict[int, asyncio.StreamWriter] = {}
         self.incoming = 0
 
-    async def start(self) -> None:
+    async def start(self, log: Log) -> None:
+        self.log = log
         if self.others:
             name, port = self.options.addresses[self.options.id]
             server = await asyncio.start_server(self.accept, self.options.peer_listen, port, limit=MAX_LINE_BYTES)
@@ -79,6 +81,7 @@ class Peers:
                     print(f"Connected to node {peer} at {name}:{port}")
                 in_outage = False
                 self.outgoing[peer] = writer
+                self.send(peer, {"type": "hello", "log_ids": self.log.ids})
                 with closing(writer), suppress(OSError):
                     close_when_silent(writer)
                     await disconnected(reader)
@@ -101,7 +104,10 @@ class Peers:
         try:
             if self.incoming <= MAX_CONNECTIONS:
                 close_when_silent(writer)
-                await self.receive(reader)
+                if self.admit(*self.unwrap(await reader.readuntil(b"\n"))):
+                    await self.receive(reader)
+                else:
+                    await disconnected(reader)  # if this node closed the connection, the peer would only reconnect
         except (ValueError, RecursionError, asyncio.LimitOverrunError):
             sender = writer.get_extra_info("peername")[0]
             print(f"Closed a connection from {sender} that sent no valid message. Do all nodes have the same --peers?")
@@ -110,6 +116,12 @@ class Peers:
         finally:
             self.incoming -= 1
             writer.close()
+
+    def admit(self, sender: int, hello: Json) -> bool:
+        match hello:
+            case {"log_ids": list(ids)} if len(ids) == len(self.log.ids) and all(isinstance(id, str) for id in ids):
+                return self.log.admit(sender, ids)
+        raise ValueError("not a hello from a cluster of this size")
 
     # ANCHOR: receive
     async def receive(self, reader: asyncio.StreamReader) -> None:

@@ -1,12 +1,13 @@
 // TCP connections to the other nodes. A node sends on the connections that it opens, and receives on those it accepts.
 //
 // Each message is one line of JSON. Cores expect messages to be lost, so nothing here retries a message.
+// The first message on a connection is a hello, with the IDs of the logs that its sender knows.
 import { lookup } from "node:dns/promises";
 import { once } from "node:events";
 import { type AddressInfo, createServer, Socket } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import { getSystemErrorMap } from "node:util";
-import type { Json } from "./log.ts";
+import type { Json, Log } from "./log.ts";
 import type { Address, Options } from "./options.ts";
 
 const MAX_LINE_LENGTH = 16 * 2 ** 20;
@@ -45,13 +46,15 @@ export class Peers {
   readonly options: Options;
   readonly deliver: Deliver;
   readonly outgoing = new Map<number, Socket>();
+  log!: Log; // set by start()
 
   constructor(options: Options, deliver: Deliver) {
     this.options = options;
     this.deliver = deliver;
   }
 
-  async start(): Promise<void> {
+  async start(log: Log): Promise<void> {
+    this.log = log;
     const { id, addresses, peerListen } = this.options;
     const own = addresses.get(id);
     if (!own) return; // there is only one node
@@ -74,6 +77,7 @@ export class Peers {
         if (inOutage) console.log(`Connected to node ${peer} at ${name}:${port}`);
         inOutage = false;
         this.outgoing.set(peer, socket);
+        this.send(peer, { type: "hello", log_ids: this.log.ids });
         closeWhenSilent(socket);
         await once(socket, "close").catch(() => {}); // the next attempt shows whether this is an outage
       } catch (error) {
@@ -100,8 +104,12 @@ export class Peers {
   async accept(socket: Socket): Promise<void> {
     const sender = socket.remoteAddress;
     const keepalive = setInterval(() => socket.write("\n"), KEEPALIVE_MS);
+    let isAdmitted: boolean | undefined; // a peer that is not stays connected, because it would only reconnect
     try {
-      await this.receive(socket);
+      await this.receive(socket, (peer, message) => {
+        if (isAdmitted) this.deliver(peer, message);
+        isAdmitted ??= this.admit(peer, message);
+      });
     } catch (error) {
       if (error === socket.errored) return; // the peer has stopped, perhaps in the middle of a message
       console.log(`Closed a connection from ${sender} that sent no valid message. Do all nodes have the same --peers?`);
@@ -111,8 +119,14 @@ export class Peers {
     }
   }
 
+  admit(sender: number, { log_ids: ids }: Json): boolean {
+    const isHello = Array.isArray(ids) && ids.every((id) => typeof id === "string");
+    if (isHello && ids.length === this.log.ids.length) return this.log.admit(sender, ids);
+    throw new Error("not a hello from a cluster of this size");
+  }
+
   // ANCHOR: receive
-  async receive(socket: Socket): Promise<void> {
+  async receive(socket: Socket, deliver: Deliver): Promise<void> {
     let partial = "";
     for await (const chunk of socket.setEncoding("utf8")) {
       // TCP delivers bytes, so one read may return half a message, or three messages.
@@ -120,7 +134,7 @@ export class Peers {
       lines[0] = partial + lines[0];
       partial = lines.pop() ?? ""; // the text after the last newline waits for the next read
       if (partial.length > MAX_LINE_LENGTH) throw new Error("the line is too long");
-      for (const line of lines) this.deliver(...this.unwrap(line));
+      for (const line of lines) deliver(...this.unwrap(line));
     }
   }
   // ANCHOR_END: receive

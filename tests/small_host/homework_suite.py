@@ -66,6 +66,7 @@ class HomeworkTests:
     def test_a_power_failure_while_the_log_is_replaced_loses_nothing(self):
         for moment in ("before", "after"):
             victim, other = nodes = start_all(new_cluster(self, self.homework_command, 2))
+            first_records = other.log.read_bytes()
             (victim.home / f"fail.{moment}-rename").touch()
             acknowledged, give_up_at = [], time.monotonic() + 10 * GIVE_UP_AFTER_S
             while victim.process.poll() is None:
@@ -75,10 +76,19 @@ class HomeworkTests:
                     raise TimeoutError("the cluster has stopped taking writes")
                 self.assertLess(len(acknowledged), 2 * THRESHOLD)
             other.kill()
-            other.log.unlink()  # or it would give back what the victim has lost
+            other.log.write_bytes(first_records)  # or it would give back what the victim has lost
             restart_all(nodes)
             for key in (acknowledged[0], acknowledged[-1]):
                 self.assertEqual(ask_any(nodes, "GET", key)[1].body, b"kept", moment)
+
+    def test_the_ids_of_the_logs_survive_compaction(self):
+        first, second = nodes = start_all(new_cluster(self, self.homework_command, 2))
+        write_until_compacted(nodes)
+        wait_for(lambda: first.log.stat().st_size < 50 * THRESHOLD, "the log to shrink")
+        second.kill()
+        second.log.unlink()
+        restart_all(nodes)
+        first.wait_for_output("Ignoring node 2: either node 2 has lost its log")
 
     def test_a_node_stops_instead_of_ignoring_all_or_part_of_its_snapshot(self):
         nodes = start_all(new_cluster(self, self.homework_command, 2))

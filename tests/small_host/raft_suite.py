@@ -4,6 +4,7 @@ import itertools
 import json
 import os
 import random
+import shutil
 import signal
 import socket
 import threading
@@ -245,6 +246,42 @@ class RaftHostTests:
             node.log.write_bytes(damaged)
             self.assert_refuses(node.command, "damaged")
             self.assertEqual(node.log.read_bytes(), damaged)
+
+    def test_a_node_that_has_lost_its_log_is_ignored_until_it_has_that_log_again(self):
+        first, second, third = nodes = self.cluster(3)
+        ask_any(nodes, "PUT", "/kv/seat", b"free")
+        wait_for(lambda: all(node.ask("GET", "/kv/seat?consistency=stale").status == 200 for node in nodes), "copies")
+        third.kill()
+        ask_any([first, second], "PUT", "/kv/seat", b"ann")
+        first.kill()
+        second.kill()
+        kept = second.data.rename(second.home / "kept")
+        start_all([second, third])
+        for node, other in ((second, third), (third, second)):
+            node.wait_for_output(f"Ignoring node {other.id}: either node 2 has lost its log")
+            self.assertIn(f"This node's data is in {node.data}.", node.output())
+            wait_for(lambda node=node: node.output().count("starts an election") >= 3, "elections that fail")
+        self.assertNotIn("is the leader", second.output() + third.output())
+        second.kill()
+        shutil.rmtree(second.data)
+        kept.rename(second.data)
+        second.start()
+        self.assertEqual(ask_any([second, third], "GET", "/kv/seat")[1].body, b"ann")
+
+    def test_a_node_of_an_older_cluster_is_ignored_by_nodes_that_have_never_met_it(self):
+        *others, old = self.cluster(3)
+        ask_any([*others, old], "PUT", "/kv/old", b"1")
+        wait_for(lambda: old.ask("GET", "/kv/old?consistency=stale").status == 200, "the old value")
+        for node in (old, *others):
+            node.kill()
+        for node in others:
+            shutil.rmtree(node.data)
+        ask_any(start_all(others), "PUT", "/kv/new", b"2")
+        old.start()
+        for node in others:
+            node.wait_for_output("Ignoring node 3")
+        wait_for(lambda: old.output().count("starts an election") >= 3, "elections that fail")
+        self.assertEqual([ask_any(others, "GET", f"/kv/{key}")[1].status for key in ("old", "new")], [404, 200])
 
     def test_only_the_nodes_own_first_record_is_dropped_as_torn(self):
         node = self.lone_node().start()

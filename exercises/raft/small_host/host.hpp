@@ -19,7 +19,7 @@ class Host {
         log_(log),
         cluster_{options.id},
         timer_(loop),
-        peers_(loop, options, [this](const Envelope& envelope) { receive(envelope); }),
+        peers_(loop, options, log, [this](const Envelope& envelope) { receive(envelope); }),
         clients_(loop, options.for_clients, max_client_connections,
                  [this](Stream& client) { return serve(client); }) {}
 

@@ -10,13 +10,23 @@
 #include <filesystem>
 #include <fstream>
 #include <iterator>
+#include <random>
 #include <utility>
 
 #include "messages_wire.hpp"
-#include "text.hpp"
+#include "options.hpp"
 #include "wire/frame.hpp"
 
 namespace small_host {
+
+/// The random ID of each node's log, in the order of the nodes' IDs. Empty until it is known.
+struct LogIds {
+  std::vector<std::string> ids;
+};
+
+constexpr auto describe(wire::Type<LogIds>) {
+  return wire::record<2>("log_ids", wire::field<1>("ids", &LogIds::ids));
+}
 
 /// Every error stops the process. The files stay open, and the folder locked, until it exits.
 class Log {
@@ -24,8 +34,10 @@ class Log {
   using Start = core::Start<raft::Protocol>;
   using Write = core::Write<raft::Protocol>;
 
-  /// Opens the folder for the node named `owner`, and returns the core's first input.
-  Start open(const std::filesystem::path& folder, const std::string& owner) {
+  /// Opens the node's folder, and returns the core's first input.
+  Start open(const Options& options) {
+    const std::filesystem::path folder = options.data_dir;
+    const std::string& owner = options.owner;
     path_ = folder / "log";
     create_folder(std::filesystem::absolute(folder));
     if (std::filesystem::exists(folder / "identity")) refuse("is in a full server's folder");
@@ -43,6 +55,10 @@ class Log {
         const std::string name(record.payload.view());
         if (name != owner) refuse("belongs to " + name);
         ++start.incarnation;
+      } else if (record.kind == ids_record) {
+        const auto saved = wire::decode<LogIds>(record.payload);
+        if (!saved) refuse("is damaged: " + saved.error().what, if_damaged);
+        ids_ = *saved;
       } else {
         const auto write = wire::decode<Write>(record.payload);
         if (!write) refuse("is damaged: " + write.error().what, if_damaged);
@@ -58,7 +74,29 @@ class Log {
     for (std::uint64_t i = 0; i < start.incarnation; ++i) {
       wire::append_frame(starts_, start_record, owner);
     }
+    for (const auto& [node, address] : options.members) nodes_.push_back(node);
+    if (ids_.ids.empty()) create_id(options.id);
     return start;
+  }
+
+  const LogIds& ids() const { return ids_; }
+
+  /// Saves the IDs that a peer knows, which are as many as ours. If one differs from a saved ID,
+  /// this says so and returns false: that node has forgotten its votes and entries.
+  bool admit(core::NodeId peer, const LogIds& theirs) {
+    LogIds merged = ids_;
+    for (std::size_t i = 0; i < merged.ids.size(); ++i) {
+      if (merged.ids[i].empty()) merged.ids[i] = theirs.ids[i];
+      if (theirs.ids[i].empty() || theirs.ids[i] == merged.ids[i]) continue;
+      print_line("Ignoring node " + std::to_string(peer.value) + ": either node " +
+                 std::to_string(nodes_[i].value) + " has lost its log, or two clusters are mixed "
+                 "up. This node's data is in " +
+                 std::filesystem::absolute(path_).parent_path().string() + ".\n" + if_mixed_up);
+      return false;
+    }
+    if (merged.ids != ids_.ids) append(ids_record, wire::encode(merged));
+    ids_ = merged;
+    return true;
   }
 
   /// Returns once the write is durable. A snapshot becomes durable with its last write, the commit,
@@ -66,16 +104,30 @@ class Log {
   void store(const Write& write) {
     if (write.kind == core::WriteKind::log) return append(write_record, wire::encode(write));
     wire::append_frame(snapshot_, write_record, wire::encode(write));
-    if (write.kind == core::WriteKind::commit) replace_file(starts_ + std::exchange(snapshot_, ""));
+    if (write.kind != core::WriteKind::commit) return;
+    std::string head = starts_;
+    wire::append_frame(head, ids_record, wire::encode(ids_));
+    replace_file(head + std::exchange(snapshot_, ""));
   }
 
  private:
   static constexpr std::uint16_t start_record = 1;  // one for each start of the node
   static constexpr std::uint16_t write_record = 2;
+  static constexpr std::uint16_t ids_record = 3;  // the last one counts
+  static constexpr const char* if_mixed_up =
+      "Start each node in the same directory and with the same --data-dir as before. If a log is "
+      "gone, leave that node down. To start over, stop all nodes and delete all data folders.";
   static constexpr const char* if_damaged =
       "Do not delete or shorten the log, because this node would forget what it has acknowledged. "
       "Leave it down, copy your data out of any other nodes, and then start all nodes with new "
       "data folders.";
+
+  void create_id(core::NodeId self) {
+    std::random_device random;
+    const std::string id = std::to_string(std::uint64_t{random()} << 32 | random());
+    for (const core::NodeId node : nodes_) ids_.ids.push_back(node == self ? id : "");
+    append(ids_record, wire::encode(ids_));
+  }
 
   // ANCHOR: append
   void append(std::uint16_t kind, std::string_view payload) {
@@ -185,6 +237,8 @@ class Log {
   }
 
   std::string path_;
+  std::vector<core::NodeId> nodes_;
+  LogIds ids_;
   std::string starts_;    // all start records
   std::string snapshot_;  // its writes so far
   int file_ = -1;

@@ -8,7 +8,7 @@ int main(int argc, char** argv) {
   asio::io_context loop;
   try {
     Log log;
-    const Log::Start start = log.open(options.data_dir, options.owner);
+    const Log::Start start = log.open(options);
     Host host(loop, options, log);
     print_line("Listening on http://" + options.for_clients.text() + ", with data in " +
                options.data_dir + " (incarnation " + std::to_string(start.incarnation) + ")");

@@ -4,6 +4,7 @@
 
 #include <boost/asio/thread_pool.hpp>
 
+#include "log.hpp"
 #include "messages_wire.hpp"
 #include "sockets.hpp"
 #include "wire/frame.hpp"
@@ -13,6 +14,7 @@ namespace small_host {
 inline constexpr std::size_t max_unsent_bytes = 4 << 20;
 inline constexpr std::uint32_t max_message_bytes = 16 << 20;
 inline constexpr int max_peer_connections = 64;
+inline constexpr std::uint16_t hello_frame = 1;
 
 struct Envelope {
   core::NodeId from;
@@ -27,12 +29,27 @@ constexpr auto describe(wire::Type<Envelope>) {
                          wire::field<3>("message", &Envelope::message));
 }
 
+/// The first frame on each connection.
+struct Hello {
+  core::NodeId from;
+  core::NodeId to;
+  LogIds logs;
+};
+
+constexpr auto describe(wire::Type<Hello>) {
+  return wire::record<3>("hello", wire::field<1>("from", &Hello::from),
+                         wire::field<2>("to", &Hello::to), wire::field<3>("logs", &Hello::logs));
+}
+
 /// The outgoing connection to one peer. It reconnects for as long as the node runs.
 class Link {
  public:
-  Link(asio::io_context& loop, core::NodeId peer, const Address& address, bool is_self)
+  Link(asio::io_context& loop, core::NodeId self, core::NodeId peer, const Address& address,
+       const Log& log)
       : name_("node " + std::to_string(peer.value) + " at " + address.text()),
-        is_self_(is_self),
+        self_(self),
+        peer_(peer),
+        log_(log),
         stream_(loop) {
     spawn(loop.get_executor(), stay_connected(address));
   }
@@ -60,10 +77,11 @@ class Link {
         close_when_silent(stream_);
         if (std::exchange(in_outage_, false)) print_line("Connected to " + name_);
         connected_ = true;
+        unsent_.clear();
+        wire::append_frame(unsent_, hello_frame, wire::encode(Hello{self_, peer_, log_.ids()}));
         co_await write_messages();
       } catch (const NetworkError& error) {
         if (!connected_) report_outage(error.code());
-        unsent_.clear();
       }
       connected_ = false;
       stream_.close();
@@ -72,7 +90,7 @@ class Link {
   }
 
   void report_outage(boost::system::error_code cause) {
-    if (in_outage_ || is_self_) return;
+    if (in_outage_ || peer_ == self_) return;
     in_outage_ = true;
     if (cause == boost::beast::error::timeout) cause = asio::error::timed_out;  // a clearer text
     print_line("Cannot reach " + name_ + ": " + cause.message() + ". Retrying.");
@@ -96,7 +114,9 @@ class Link {
   }
 
   std::string name_;
-  bool is_self_;
+  core::NodeId self_;
+  core::NodeId peer_;
+  const Log& log_;
   Stream stream_;
   std::string unsent_;
   bool connected_ = false;
@@ -119,9 +139,10 @@ inline void warn_unless_listening(asio::io_context& loop, const Options& options
 
 class Peers {
  public:
-  Peers(asio::io_context& loop, const Options& options,
+  Peers(asio::io_context& loop, const Options& options, Log& log,
         std::function<void(const Envelope&)> on_message)
       : id_(options.id),
+        log_(log),
         on_message_(std::move(on_message)),
         listener_(loop, options.for_peers, max_peer_connections, [this](Stream& stream) {
           close_when_silent(stream);
@@ -129,7 +150,7 @@ class Peers {
         }) {
     warn_unless_listening(loop, options);
     for (const auto& [id, address] : options.members) {
-      links_.try_emplace(id, loop, id, address, id == id_);
+      links_.try_emplace(id, loop, id_, id, address, log);
     }
   }
 
@@ -140,14 +161,13 @@ class Peers {
   Task receive(Stream& stream) {
     wire::FrameReader reader(max_message_bytes);
     char bytes[16'384];
+    bool is_admitted = false;
     while (true) {
       const auto next = reader.next();
       if (!next) co_return;  // too large, or a wrong checksum: disconnect
       const std::optional<wire::Frame>& frame = next.value();
       if (frame) {
-        const auto envelope = wire::decode<Envelope>(frame->payload);
-        if (!envelope || !is_for_us(*envelope)) co_return;
-        on_message_(*envelope);
+        if (!handle(*frame, is_admitted)) co_return;
       } else {  // no complete frame is left, so read more
         stream.expires_after(60s);
         auto size = co_await stream.async_read_some(asio::buffer(bytes), or_throw);
@@ -157,13 +177,29 @@ class Peers {
   }
   // ANCHOR_END: receive
 
-  bool is_for_us(const Envelope& envelope) const {
-    if (envelope.to == id_ && links_.contains(envelope.from)) return true;
+  /// Returns false if the frame is invalid. A peer that is not admitted stays connected, because it
+  /// would only reconnect.
+  bool handle(const wire::Frame& frame, bool& is_admitted) {
+    if (frame.kind == hello_frame) {
+      const auto hello = wire::decode<Hello>(frame.payload);
+      if (!hello || !is_for_us(hello->from, hello->to, hello->logs.ids.size())) return false;
+      is_admitted = log_.admit(hello->from, hello->logs);
+      return true;
+    }
+    const auto envelope = wire::decode<Envelope>(frame.payload);
+    if (!envelope || !is_for_us(envelope->from, envelope->to, links_.size())) return false;
+    if (is_admitted) on_message_(*envelope);
+    return true;
+  }
+
+  bool is_for_us(core::NodeId from, core::NodeId to, std::size_t nodes) const {
+    if (to == id_ && links_.contains(from) && nodes == links_.size()) return true;
     print_line("Rejected a misdirected message. Do all nodes have the same --peers?");
     return false;
   }
 
   core::NodeId id_;
+  Log& log_;
   std::function<void(const Envelope&)> on_message_;
   Listener listener_;
   std::map<core::NodeId, Link> links_;  // also to this node, in case the core sends to itself

@@ -239,7 +239,8 @@ class Node:
             case "start":
                 disk = event["recovered"]
                 self.starts, self._last_write = int(event["incarnation"]), int(disk["last_control"])
-                self.on_start([_decode(record) for write in disk["log"] for record in write["records"]])
+                records = [*disk["snapshot"], *(record for write in disk["log"] for record in write["records"])]
+                self.on_start([_decode(record) for record in records if record["type"] in ("entry", "promise")])
             case "request":
                 self._request(event["command"], {"session": event["session"], "request": event["request"]})
             case "receive":

@@ -146,7 +146,8 @@ export class Node {
     if (input.type === "start") {
       this.starts = Number(input.incarnation);
       this.#lastWrite = Number(input.recovered.last_control);
-      this.onStart(input.recovered.log.flatMap(({ records }) => records));
+      const records = [...input.recovered.snapshot, ...input.recovered.log.flatMap((write) => write.records)];
+      this.onStart(records.filter(({ type }) => type === "entry" || type === "promise"));
     } else if (input.type === "request") {
       const { command, session, request: id } = input;
       const request = {
@@ -178,8 +179,9 @@ type Config = {
   request_timeout_ms: number;
 };
 type Command = { type: "put" | "delete" | "get"; key: string; level: Level; at_least: Version; value: Uint8Array };
+type Recovered = { last_control: string; snapshot: DiskRecord[]; log: { records: DiskRecord[] }[] };
 type Input =
-  | { type: "start"; incarnation: string; recovered: { last_control: string; log: { records: DiskRecord[] }[] } }
+  | { type: "start"; incarnation: string; recovered: Recovered }
   | { type: "request"; session: string; request: string; command: Command }
   | { type: "receive"; from: number; message: Message }
   | { type: "persisted"; seq: string }

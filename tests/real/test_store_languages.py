@@ -38,6 +38,25 @@ class OneNode(RealTest):
                 node.put_until_done("alps", "lake.jpg")
                 self.assertEqual((node.get("alps"), node.get("coast")), (b"lake.jpg", "no_such_key"))
 
+    def test_a_stage_reads_the_snapshot_of_another_core(self):
+        def serve(core):
+            flags = ("--port", 0, "--peers", peers, "--data-dir", self.folder, "--snapshot-bytes", 1024, "--core", core)
+            node = test_store.Node(test_store.NODE, *flags)
+            self.addCleanup(node.clean_up)
+            node.wait_until_it_listens()
+            return node
+
+        peers = f"1=127.0.0.1:{free_port()}"
+        node = serve(PYTHON)
+        node.put_until_done("alps", "lake.jpg")
+        wait_for(lambda: node.put_until_done("large", "x" * 1000) and any(self.folder.glob("snapshot*")), "a snapshot")
+        for number in range(20):  # until the snapshot is complete
+            node.put_until_done("last", str(number))
+        for program, file in ((sys.executable, "store.py"), (find_node(), "store.ts")):
+            node.stop()
+            node = serve(f"'{program}' '{test_store.EXAMPLE}/stages/1-one-node/{file}'")
+            self.assertEqual((node.get("alps"), node.get("last")), (b"lake.jpg", b"19"), file)
+
 
 class Dashboard(test_store.StoreTest):
     flags = ("--core", f"'{sys.executable}' -B '{test_store.EXAMPLE}/stages/3-epochs/store.py'")

@@ -6,6 +6,7 @@
 #include <variant>
 
 #include "core/overloaded.hpp"
+#include "core/require.hpp"
 
 namespace queue {
 
@@ -47,6 +48,8 @@ void Queue::step(const core::Now& now, const Input& input, Ready& ready) noexcep
 
 // ANCHOR: on_start
 void Queue::on_start(const core::Now& now, const core::Start<Protocol>& start) {
+  core::require(start.recovered.snapshot.empty(),
+                "this stage cannot read a snapshot; nothing was changed; use another data folder");
   incarnation_ = start.incarnation;
   last_write_ = start.recovered.last_control;
   persisted_ = last_write_;

@@ -7,6 +7,7 @@
 #include <variant>
 
 #include "core/overloaded.hpp"
+#include "core/require.hpp"
 
 namespace store {
 
@@ -30,6 +31,8 @@ void Store::step(const core::Now& now, const Input& input, Ready& ready) noexcep
 }
 
 void Store::on_start(const core::Start<Protocol>& start, Ready& ready) {
+  core::require(start.recovered.snapshot.empty(),
+                "this stage cannot read a snapshot; nothing was changed; use another data folder");
   for (const core::Write<Protocol>& saved : start.recovered.log) {
     for (const Record& record : saved.records) apply(record);
   }

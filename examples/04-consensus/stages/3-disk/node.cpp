@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "core/overloaded.hpp"
+#include "core/require.hpp"
 
 namespace raft {
 
@@ -41,6 +42,8 @@ void Node::deliver(Ready& ready) {
 }
 
 void Node::on_start(const core::Start<Protocol>& start, Ready& ready) {
+  core::require(start.recovered.snapshot.empty(),
+                "this stage cannot read a snapshot; nothing was changed; use another data folder");
   journal_.start(start.recovered);
   for (const core::Write<Protocol>& write : start.recovered.log) {
     for (const Record& record : write.records) take(record);

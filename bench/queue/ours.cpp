@@ -125,6 +125,8 @@ class Ours : public Rival {
                                         "--max-queue-length", "10000000"};
     if (setting.durable) {
       command.insert(command.end(), {"--data-dir", setting.folder + "/broker"});
+    } else {
+      command.emplace_back("--in-memory");
     }
     if (uses_keys) command.insert(command.end(), {"--key-window-ms", "1000"});
     server_ = std::make_unique<Server>("broker", setting.folder, command);

@@ -1,6 +1,7 @@
 #include "flags/flags.hpp"
 
 #include <CLI/CLI.hpp>
+#include <deque>
 #include <utility>
 
 namespace flags {
@@ -9,6 +10,7 @@ struct Flags::Parser {
   explicit Parser(const std::string& about) : app(about) {}
 
   CLI::App app;
+  std::deque<std::function<std::string()>> checks;
 };
 
 namespace {
@@ -94,15 +96,17 @@ void Flags::default_is(const std::string& name, const std::string& what) {
 bool Flags::given(const std::string& name) const { return parser_->app.count(name) > 0; }
 
 void Flags::check(std::function<std::string()> wrong) {
-  parser_->app.callback([wrong = std::move(wrong)] {
-    const std::string sentence = wrong();
-    if (!sentence.empty()) throw CLI::ValidationError(sentence);
-  });
+  parser_->checks.push_front(std::move(wrong));
 }
 
 std::optional<int> Flags::parse(int argc, const char* const* argv) {
   try {
     parser_->app.parse(argc, argv);
+    for (const auto& wrong : parser_->checks) {
+      if (const std::string sentence = wrong(); !sentence.empty()) {
+        throw CLI::ValidationError(sentence);
+      }
+    }
   } catch (const CLI::ParseError& error) {
     return parser_->app.exit(error);
   }

@@ -62,7 +62,7 @@ class Flags {
   /// After parse(), or in a check.
   bool given(const std::string& name) const;
 
-  /// Looks at all values together when each of them is good; gives a sentence, or nothing.
+  /// Checks the valid values together, and gives an error or "". The last check added runs first.
   void check(std::function<std::string()> wrong);
 
   /// Reads the command line. Gives an exit code when the program is to end, because its help was

@@ -9,6 +9,7 @@
 
 #include <cstdlib>
 #include <ctime>
+#include <filesystem>
 #include <iostream>
 #include <memory>
 #include <sstream>
@@ -81,6 +82,31 @@ std::vector<std::string> hosts_in_environment() {
   return names;
 }
 
+/// Absolute, so that the log shows when a server was started from another directory.
+std::string default_data_dir(const NodeOptions& options) {
+  std::error_code unknown;  // then the path stays relative, and opening it reports the cause
+  return std::filesystem::current_path(unknown) / "data" /
+         fmt::format("{}-{}-{}", options.system, options.node.value, options.http.port);
+}
+
+void add_storage_flags(flags::Flags& flags, NodeOptions& options) {
+  const flags::Rule folder_rule{
+      "FOLDER", [](const std::string& folder) { return folder.empty() ? "cannot be empty" : ""; }};
+  flags.add("--data-dir", options.data_dir, "Folder for durable data", folder_rule);
+  if (options.data_dir.empty()) flags.default_is("--data-dir", "data/SYSTEM-ID-PORT");
+  const auto in_memory = std::make_shared<bool>();
+  flags.turn("--in-memory", *in_memory, true, "Store nothing on disk, and lose all data on exit");
+  flags.check([&flags, &options, in_memory]() -> std::string {
+    if (*in_memory && flags.given("--data-dir")) return "--in-memory excludes --data-dir";
+    if (*in_memory) {
+      options.data_dir.clear();
+    } else if (options.data_dir.empty()) {
+      options.data_dir = default_data_dir(options);
+    }
+    return {};
+  });
+}
+
 }  // namespace
 
 void add_node_flags(flags::Flags& flags, NodeOptions& options) {
@@ -94,8 +120,7 @@ void add_node_flags(flags::Flags& flags, NodeOptions& options) {
             "Allow cross-origin requests (CORS) from this origin", origin_rule);
   flags.add("--max-connections", options.http_limits.max_connections, {1, 100'000},
             "Maximum number of client connections; further ones get 503");
-  flags.add("--data-dir", options.data_dir,
-            "Folder for durable data; without it, all data is lost on exit");
+  add_storage_flags(flags, options);
   flags.turn("--lose-unsynced", options.lose_unsynced, true,
              "Buffer writes until fsync, so that killing the process simulates a power failure");
   flags.add("--sync-us", options.sync_us, {0, 10'000'000},
@@ -146,7 +171,7 @@ void log_start(const NodeOptions& options, std::uint16_t http_port, std::uint16_
   if (peer_port != 0) log_info("other nodes reach this one on port " + std::to_string(peer_port));
   if (options.lab) log_warning("./lab may cut and delay the links of this node");
   if (options.data_dir.empty()) {
-    log_warning("in memory: nothing survives a restart; --data-dir keeps it on disk");
+    log_warning("in memory: nothing survives a restart");
   } else {
     log_info("the data folder is " + options.data_dir);
   }

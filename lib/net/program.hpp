@@ -22,9 +22,9 @@
 
 namespace net {
 
-/// --listen, --port, --allow-host, --allow-origin, --max-connections, --data-dir, --lose-unsynced,
-/// --sync-us, --record, --seed, --drain-ms; with options.peers --id, --cluster, --peer-port,
-/// --peer-listen, --lab. What `options` holds is the default.
+/// Adds every server's flags, and with options.peers those of a cluster. What `options` holds is
+/// the default. Unless --in-memory is given, parsing replaces an empty options.data_dir with
+/// data/SYSTEM-ID-PORT, after the program's own checks, which may still choose the port.
 void add_node_flags(flags::Flags& flags, NodeOptions& options);
 
 /// --server (any number of times), --record, --seed.

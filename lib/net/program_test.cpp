@@ -52,6 +52,23 @@ TEST(Program, TakesTheFlagsThatEveryNodeHas) {
   EXPECT_EQ(options.drain_ms, 5u);
 }
 
+TEST(Program, ChoosesADataFolderAfterTheProgramHasChosenItsPort) {
+  const auto add_flags = [](flags::Flags& flags, NodeOptions& options) {
+    add_node_flags(flags, options);
+    flags.check([&options] {
+      options.http.port = 4202;
+      return std::string();
+    });
+  };
+  NodeOptions options;
+  options.system = "store";
+  options.peers.emplace();
+  EXPECT_TRUE(takes(+add_flags, options, {"--id", "2"}));
+  EXPECT_TRUE(options.data_dir.ends_with("/data/store-2-4202")) << options.data_dir;
+  EXPECT_TRUE(takes(+add_flags, options, {"--in-memory"}));
+  EXPECT_EQ(options.data_dir, "");
+}
+
 TEST(Program, TakesFlagsAboutPeersOnlyWhereThereArePeers) {
   NodeOptions alone;
   EXPECT_FALSE(takes(add_node_flags, alone, {"--id", "2"}));

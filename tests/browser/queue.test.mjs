@@ -14,7 +14,7 @@ let browser;
 
 /** Port 0: any that is free. The port on which it listens. */
 async function start(port) {
-  broker = spawn(process.env.BROKER, ['--port', String(port)], { stdio: ['ignore', 'ignore', 'pipe'] });
+  broker = spawn(process.env.BROKER, ['--in-memory', '--port', String(port)], { stdio: ['ignore', 'ignore', 'pipe'] });
   let said = '';
   return new Promise((resolve, reject) => {
     broker.stderr.setEncoding('utf8').on('data', (piece) => {

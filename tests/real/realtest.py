@@ -122,9 +122,14 @@ class Server(Program):
         return self.ask_json("GET", "/state")
 
 
+def in_memory_by_default(arguments: tuple) -> tuple:
+    """Without either flag, a server would share the folder data/ with other tests."""
+    return arguments if "--data-dir" in arguments else ("--in-memory", *arguments)
+
+
 class Broker(Server):
     def __init__(self, *arguments, port=0, program="broker", **options):
-        super().__init__(program, "--port", port, *arguments, **options)
+        super().__init__(program, "--port", port, *in_memory_by_default(arguments), **options)
 
     def enqueue(self, payload='{"photo":"wren.jpg","width":320}', queue="demo") -> int:
         answer = self.ask_json("POST", f"/queues/{queue}/tasks", '{"payload":' + payload + "}")

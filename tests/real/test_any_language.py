@@ -83,7 +83,7 @@ class AnyLanguage(RealTest):
         return state["queues"][0] if state["queues"] else {}
 
     def test_a_broker_whose_core_answers_nonsense_says_so_and_ends(self):
-        broker = self.start("broker", "--port", 0, "--core", "read line; echo '{}'; sleep 1000")
+        broker = self.start("broker", "--in-memory", "--port", 0, "--core", "read line; echo '{}'; sleep 1000")
         self.assertEqual(broker.wait(), 3)
         self.assertTrue(broker.said("output: {}"), broker.lines)
 

@@ -7,12 +7,12 @@ import unittest
 import test_chat
 import test_store
 from clustertest import NODE, ClusterTest
-from realtest import Server, free_port
+from realtest import Server, free_port, in_memory_by_default
 
 
 class Wiring(ClusterTest):
     def node(self, program, number, peers, *flags):
-        node = Server(program, "--id", number, "--port", 0, "--peers", peers, *flags)
+        node = Server(program, "--id", number, "--port", 0, "--peers", peers, *in_memory_by_default(flags))
         self.addCleanup(node.clean_up)
         node.wait_until_it_listens()
         return node

@@ -59,8 +59,10 @@ class Flags(RealTest):
             ("--port", "--port", "1000", "--port", "1001"),
             ('"nonsense" is not an IP address', "--listen", "nonsense"),
             ("cannot record to /nowhere/trace", "--record", "/nowhere/trace", "--port", "0"),
+            ("--in-memory excludes --data-dir", "--data-dir", data),
+            ("--data-dir: cannot be empty", "--data-dir", ""),
         ):
-            self.refused(words, "broker", *flags)
+            self.refused(words, "broker", "--in-memory", *flags)
         self.refused("--bogus", "broker", "--data-dir", data, "--bogus")
         self.assertFalse(data.exists())
 
@@ -101,7 +103,7 @@ class Flags(RealTest):
         with socket.socket() as holder:
             holder.bind(("127.0.0.1", port))
             holder.listen()
-            status, said = self.run_to_end("broker", "--port", port)
+            status, said = self.run_to_end("broker", "--in-memory", "--port", port)
             self.assertEqual(status, 1)
             self.assertIn(f"port {port} of 127.0.0.1 is in use", said)
 

@@ -25,7 +25,7 @@ def in_each_language(name: str) -> list:
 class Clients(RealTest):
     def setUp(self):
         super().setUp()
-        self.node = Node(NODE, "--port", 0, "--peer-port", free_port(), "--request-timeout-ms", 1000)
+        self.node = Node(NODE, "--in-memory", "--port", 0, "--peer-port", free_port(), "--request-timeout-ms", 1000)
         self.addCleanup(self.node.clean_up)
         self.node.wait_until_it_listens()
         self.node.put_until_done("a", "1")

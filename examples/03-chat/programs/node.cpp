@@ -95,6 +95,7 @@ int main(int argc, char** argv) {
     config.broker_timeout_ms = broker_timeout_ms;
     config.restored = restored;
     const bool is_broker = config.self == config.members.front().id;
+    if (!is_broker && !flags.given("--data-dir")) options.data_dir.clear();  // it has no state
     if (!options.record.empty()) chat::room_list().stop_sharing();
     return chat::Api(is_broker, kind);
   };

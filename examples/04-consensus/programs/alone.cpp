@@ -13,7 +13,7 @@ namespace raft {
 
 /// The core makes one step, its start, and what it writes in it is all.
 std::expected<void, std::string> go_on_alone(Config config, const net::NodeOptions& options) {
-  if (options.data_dir.empty()) return std::unexpected("--go-on-alone requires --data-dir");
+  if (options.data_dir.empty()) return std::unexpected("--go-on-alone excludes --in-memory");
   auto folder = net::open_folder(options);
   if (!folder) return std::unexpected(std::move(folder).error());
   auto recovered = disk::from_raw<Protocol>(folder->recovered);

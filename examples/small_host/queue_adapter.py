@@ -46,13 +46,13 @@ class QueueHost(Host):
         tasks = fields(body, "tasks")["tasks"] if isinstance(body, dict) and "tasks" in body else [body]
         if not isinstance(tasks, list) or not 1 <= len(tasks) <= MAX_BATCH:
             raise BadRequest(f'"tasks" must be an array of 1 to {MAX_BATCH} tasks.')
-        tasks = list(map(new_task, tasks))
+        new = list(map(new_task, tasks))
         if (header := request.headers.get("idempotency-key")) is not None:
             key = checked_idempotency_key(re.sub(r'^"(.*)"$', r"\1", header))
-            if len(tasks) != 1 or tasks[0]["key"] not in ("", key):
+            if len(new) != 1 or new[0]["key"] not in ("", key):
                 raise BadRequest("Idempotency-Key needs exactly one task, with no other idempotency_key.")
-            tasks[0]["key"] = key
-        return response_to(await self.ask({"type": "enqueue", "queue": checked_name("queue", queue), "tasks": tasks}))
+            new[0]["key"] = key
+        return response_to(await self.ask({"type": "enqueue", "queue": checked_name("queue", queue), "tasks": new}))
 
     async def lease(self, request: Request, queue: str) -> Response:
         body = fields(json_in(request), "worker", "max", "visibility_ms", "wait_ms")

@@ -1,8 +1,10 @@
 """Every command works for every system, with a core in every language."""
 
+import json
 import os
 import pty
 import shlex
+import shutil
 import subprocess
 import sys
 import tomllib
@@ -17,6 +19,11 @@ from stages import CPP, LANGUAGES
 
 FOREIGN_CORE = "the core is another process"  # in the log of a node
 INTERPRETED = [language for language in LANGUAGES if language != CPP]
+# For each system, its last C++ stage, and any of its records.
+LAST_STAGES = {"queue": ("01-queue/stages/4-log", {"type": "task_dropped", "task": "1"}),
+               "store": ("02-store/stages/4-quorum", {"type": "promise", "epoch": "1"}),
+               "chat": ("03-chat/stages/3-history", {"type": "opened", "log": 1}),
+               "consensus": ("04-consensus/stages/3-disk", {"type": "log_from", "first": "1", "entries": []})}
 
 
 class EveryCommand:
@@ -69,6 +76,22 @@ class EveryCommand:
     def test_every_command_takes_an_answer_in_every_language(self):
         for language in LANGUAGES:
             self.check_every_command("--mine", self.solve(language))
+
+    def test_a_cpp_stage_refuses_the_snapshot_of_another_core(self):
+        stage, record = LAST_STAGES[self.name]
+        first_line, command = self.state / "first-line", self.state / "command"
+        self.lab("sim", self.name, "--core", f"head -n 1 >'{first_line}'", "--seeds", "0..0", "--jobs", "1")
+        start = json.loads(first_line.read_text())
+        start["input"]["recovered"]["snapshot"] = [record]
+        self.environment["LAB_MINE"] = str(self.state / "my")
+        scripts = shutil.ignore_patterns("*.py", "*.ts")
+        shutil.copytree(ROOT / "examples" / stage, self.state / "my/stage", ignore=scripts)
+        make = [ROOT / "tools/exercise/exercise", "make", "core", command, "stage"]
+        subprocess.run(make, env=self.environment, check=True)
+        core, line = command.read_text().splitlines()[0], json.dumps(start) + "\n"
+        done = subprocess.run(core, shell=True, input=line, capture_output=True, text=True, check=False)
+        self.assertEqual(done.stdout, "")
+        self.assertIn("cannot read a snapshot", done.stderr)
 
     def test_mutants_of_the_shipped_core_are_listed(self):
         self.assertRegex(self.lab_ok("mutants", self.name, "--list"), r"(?m)^ *100 \w+\.cpp:\d+: ")

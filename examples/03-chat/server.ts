@@ -16,8 +16,8 @@ import * as querystring from "node:querystring";
 import type { Duplex } from "node:stream";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
-import * as chat from "./chat_support.ts";
 import * as stage from "./stages/3-history/chat.ts";
+import * as chat from "./stages/3-history/chat_support.ts";
 
 type Json = Record<string, any>;
 type Line = Parameters<chat.Node["step"]>[0];

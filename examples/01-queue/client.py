@@ -1,6 +1,7 @@
 """What the producer and the worker in Python share: how to ask the broker until it answers."""
 
 import argparse
+import contextlib
 import http.client
 import json
 import random
@@ -100,7 +101,9 @@ class Broker:
         connection = http.client.HTTPConnection(self.server, timeout=ANSWER_LIMIT_S)
         try:
             headers = {"Content-Type": "application/json"}
-            connection.request("POST", self.queue + path, json.dumps(body), headers)
+            connection.connect()
+            with contextlib.suppress(ConnectionError):  # a refusal such as 413 may have arrived meanwhile
+                connection.request("POST", self.queue + path, json.dumps(body), headers)
             response = connection.getresponse()
             text = response.read()
             retry_after = seconds_until(response.headers.get("Retry-After"))

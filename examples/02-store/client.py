@@ -6,6 +6,7 @@
 """
 
 import argparse
+import contextlib
 import http.client
 import json
 import math
@@ -112,7 +113,8 @@ class Store:
         except OSError as error:
             return 0, "", f"cannot connect: {error}".encode()
         try:
-            connection.request(method, path, value)
+            with contextlib.suppress(ConnectionError):  # a refusal such as 413 may have arrived meanwhile
+                connection.request(method, path, value)
             response = connection.getresponse()
             return response.status, response.headers.get("ETag", ""), response.read()
         except (OSError, http.client.HTTPException) as error:

@@ -8,6 +8,7 @@ Exit status: 0 done, 1 not done or no such key, 2 bad arguments, 3 outcome unkno
 """
 
 import argparse
+import contextlib
 import http.client
 import json
 import random
@@ -154,7 +155,8 @@ class Cluster:
         except (OSError, UnicodeError) as error:
             return Response("not_done", f"cannot connect to {self.servers[0]} ({error})")
         try:
-            connection.request(method, path, body, headers)
+            with contextlib.suppress(ConnectionError):  # a refusal such as 413 may have arrived meanwhile
+                connection.request(method, path, body, headers)
             reply = connection.getresponse()
             content = reply.read()
         except (OSError, http.client.HTTPException) as error:

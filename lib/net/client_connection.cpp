@@ -64,11 +64,10 @@ void ClientConnection::send(ClientOutbox::Call call) {
   out_ = to_text(call.http, server_);
   writing_ = true;
   boost::asio::async_write(socket_, boost::asio::buffer(out_),
-                           [self = shared_from_this()](Error error, std::size_t) {
+                           [self = shared_from_this()](Error, std::size_t) {
+                             // read() reports an error, after any response that came before it.
                              self->writing_ = false;
-                             if (self->closed_) return;
-                             if (error) return self->lose(error);
-                             self->finish_call();
+                             if (!self->closed_) self->finish_call();
                            });
 }
 
@@ -103,10 +102,12 @@ bool ClientConnection::parse(std::string& why) {
   return true;
 }
 
-/// A response may be here before the last byte of its request has been sent; both must have ended.
+/// A response may be here before the last byte of its request has been sent, as a 413 is. It waits
+/// for that byte only if the connection will carry another call.
 void ClientConnection::finish_call() {
-  if (writing_ || !call_ || !parser_ || !parser_->is_done()) return;
+  if (!call_ || !parser_ || !parser_->is_done()) return;
   const bool keep_alive = parser_->keeps_alive();
+  if (writing_ && keep_alive) return;
   HttpResponse response = std::move(parser_->message());
   response.content_type = response.header("content-type");
   parser_.reset();

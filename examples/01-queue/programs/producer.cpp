@@ -93,26 +93,28 @@ class Producer {
   bool has_failed() const { return has_failed_; }
 
   void on_outcome(const queue::Outcome& outcome) {
-    std::visit(core::Overloaded{
-                   [&](const queue::Produced& produced) {
-                     stored_ += produced.tasks.size();
-                     for (const queue::TaskId task : produced.tasks) tell_stored(task);
-                     end_one();
-                   },
-                   [&](const queue::NotProduced& not_produced) {
-                     net::log_error("job " + std::to_string(not_produced.number) +
-                                    "  not stored: " + name_of(not_produced.reason));
-                     has_failed_ = true;
-                     end_one();
-                   },
-                   [&](const queue::Delayed& delayed) {
-                     net::log_warning("job " + std::to_string(delayed.number) +
-                                      "  not stored yet: " + name_of(delayed.reason) +
-                                      "; trying again later");
-                   },
-                   [](const auto&) {},  // the other outcomes concern workers
-               },
-               outcome);
+    std::visit(
+        core::Overloaded{
+            [&](const queue::Produced& produced) {
+              stored_ += produced.tasks.size();
+              for (const queue::TaskId task : produced.tasks) tell_stored(task);
+              end_one();
+            },
+            [&](const queue::NotProduced& not_produced) {
+              const bool is_large = not_produced.reason == queue::Refusal::payload_too_large;
+              net::log_error("job " + std::to_string(not_produced.number) +
+                             "  not stored: " + name_of(not_produced.reason) +
+                             (is_large ? "; use smaller payloads or a smaller --batch" : ""));
+              has_failed_ = true;
+              end_one();
+            },
+            [&](const queue::Delayed& delayed) {
+              net::log_warning("job " + std::to_string(delayed.number) + "  not stored yet: " +
+                               name_of(delayed.reason) + "; trying again later");
+            },
+            [](const auto&) {},  // the other outcomes concern workers
+        },
+        outcome);
   }
 
  private:

@@ -2,6 +2,8 @@
 
 /** @import { Chip, Table } from './cluster.js' */
 
+const TOO_LONG = /^(.{40}).+/su;
+
 export const ROLE_TONES = /** @type {const} */ ({ leader: 'accent', candidate: 'warning', follower: undefined });
 
 /**
@@ -26,7 +28,7 @@ export function logTable(logs, width) {
       entries
         .filter((entry) => entry.index === index)
         .map(({ term, change }) => ({
-          text: change,
+          text: change.replace(TOO_LONG, '$1…'),
           note: `t${term}`,
           series: term,
           pending: index > commit ? 'not known to be committed' : undefined,

@@ -127,10 +127,13 @@ export function timelineOf(nodes, prefix, termName = 'term') {
     else lines.push({ ...event, nodes: new Set([prefix + event.node]) });
   }
   const inTerm = (term = 0) => (term ? ` (${termName} ${term})` : '');
+  /** @type {(names: Set<string>, text: string) => string} */
+  const sentence = (names, text) =>
+    `${listOf([...names].sort())} ${names.size > 1 ? text.replace(': it ', ': each ') : text}`;
   return lines.slice(-MAX_SHOWN).reverse().map(({ node, nodes: names, number, at_ms, term, text, mood }) => ({
     id: `${node} ${at_ms} ${number}`,
     time: new Date(at_ms).toLocaleTimeString('en-GB'),
-    text: `${listOf([...names].sort())} ${text.replace(/node (?=\d)/g, prefix)}${inTerm(term)}.`,
+    text: `${sentence(names, text.replace(/node (?=\d)/g, prefix))}${inTerm(term)}.`,
     mood,
   }));
 }

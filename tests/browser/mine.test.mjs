@@ -15,7 +15,7 @@ const ROWS = {
   'hand-out': [/^Added/, /broker is not responding/],
   'worker-dies': [/^Added/, /broker is not responding/],
   'late-worker': [/^Added/, /broker is not responding/, { poison: /has handed out poison\.jpg [\d,]+ times/ }],
-  retry: [/^Added/, /broker is not responding/, { poison: /Some tasks are dead letters/, also: 'typescript' }],
+  retry: [/^Added/, /broker is not responding/, { poison: /1 task is a dead letter/, also: 'typescript' }],
   log: [/^Added/, /broker is not responding/, { poison: /1 task is a dead letter/ }],
   albums: [DONE, /store-2 and store-3 are leading/],
   replicate: [DONE, /no responding node is leading/],
@@ -109,4 +109,91 @@ for (const [row, [result, afterKill, { also, poison, partition } = {}]] of Objec
       await shot(page, `mine-${row}-${language}-killed`);
     });
   }
+}
+
+/** Starts a solution in Python, in which `handler` returns without a reply. Returns the lab and the page. */
+async function upWithSilent(context, row, handler) {
+  const { system, files } = solutions.python[row];
+  const declaration = new RegExp(`^( +)def ${handler}\\(.*:\\n`, 'm');
+  const [file] = Object.entries(files).find(([name, text]) => !name.includes('support') && declaration.test(text));
+  const lab = await openLab(context);
+  const silent = { ...files, [file]: files[file].replace(declaration, '$&$1    return\n') };
+  return { lab, ...(await lab.upMine(system, row.split(' ')[0], silent)) };
+}
+
+if (isChosen('store')) {
+  test('a store that never answers a read has unknown values, and another core starts afresh', async (context) => {
+    const { lab, page } = await upWithSilent(context, 'albums', 'on_get');
+    await banner(page, '3 of 3 nodes respond');
+    await press(page, 'Write');
+    await page.locator('.lab-chip', { hasText: /….*1\.1/ }).waitFor();
+    assert.match(await page.locator('#status').innerText(), /3 of 3 nodes respond/);
+    assert.doesNotMatch(await page.locator('main').innerText(), /epoch 0|and store-\d started: it has/);
+    await shot(page, 'mine-silent-store');
+    await page.getByLabel('Key').fill('..');
+    await press(page, 'Read');
+    await page.locator('#result').getByText('Not sent').waitFor();
+
+    await lab.run(`./lab down && ./lab up store -d --port store=${new URL(page.url()).port}`);
+    await page.getByText('No keys yet').waitFor();
+    await page.locator('#own-core').waitFor({ state: 'hidden' });
+    await banner(page, /All 3 nodes respond/);
+    assert.equal(await page.locator('lab-events').getByText(/store-1.* started[:.]/).count(), 1);
+  });
+}
+
+if (isChosen('queue')) {
+  test('a queue that never lists its dead letters is running, also without workers', async (context) => {
+    const { lab, page } = await upWithSilent(context, 'log', 'on_list_dead');
+    await banner(page, '3 workers are taking');
+    await press(page, 'Add a poison photo');
+    await banner(page, '1 task is a dead letter');
+    assert.match(await page.locator('#status').innerText(), /The broker is running/);
+    await shot(page, 'mine-silent-queue');
+    await lab.run('./lab down');
+
+    const { page: plain } = await lab.upMine('queue', 'retry', solutions.python.retry.files);
+    await lab.run('./lab kill worker-1 worker-2 worker-3 && ./lab restart broker');
+    await banner(plain, 'It reports no queue');
+    await press(plain, 'Add a photo');
+    await plain.getByText('No worker is polling this queue.').waitFor();
+  });
+}
+
+if (isChosen('chat')) {
+  const comeIn = (page) => page.getByLabel('Your name').fill('Ann').then(() => press(page, 'Come in'));
+  const send = (page, text) => page.getByLabel('Your message').fill(text).then(() => press(page, 'Send'));
+
+  test('a chat that never answers a message names its log, and no broker', async (context) => {
+    const { page } = await upWithSilent(context, 'rooms', 'on_say');
+    await comeIn(page);
+    await send(page, 'hello');
+    await banner(page, /no response for several seconds.*\.\/lab logs chat-1/);
+    assert.doesNotMatch(await page.locator('#status').innerText(), /broker is running/);
+    await shot(page, 'mine-silent-chat');
+  });
+
+  test('a chat that sends no history offers its stored messages', async (context) => {
+    const { page } = await (await openLab(context)).upMine('chat', 'rooms', solutions.python.rooms.files);
+    await comeIn(page);
+    await send(page, 'hello');
+    await page.locator('[data-number="1"]').waitFor();
+    await page.reload();
+    await press(page, 'Older messages');
+    await page.locator('[data-number="1"]').getByText('hello').waitFor();
+  });
+}
+
+if (isChosen('consensus')) {
+  test('a Raft that never answers a write responds, and a frozen node has one description', async (context) => {
+    const { lab, page } = await upWithSilent(context, 'raft 5', 'on_client_request');
+    await banner(page, /5 of 5 nodes respond, and node-\d is leading/);
+    await press(page, 'Write');
+    await page.locator('#result').getByText(/may or may not have been made/).waitFor();
+    assert.match(await page.locator('#status').innerText(), /5 of 5 nodes respond/);
+    await lab.run('./lab pause node-2');
+    await banner(page, 'node-2 is not responding');
+    assert.match(await page.locator('.lab-member', { hasText: 'node-2' }).innerText(), /not responding/);
+    await shot(page, 'mine-silent-raft');
+  });
 }

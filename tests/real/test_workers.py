@@ -27,6 +27,15 @@ class Workers(RealTest):
         returned = [line for line in broker.lines if "doomed's lease expired" in line]
         self.assertEqual(len(returned), 5, broker.lines)
 
+    def test_the_state_has_a_few_leases_of_every_worker(self):
+        broker = self.broker()
+        for _ in range(41):
+            broker.enqueue()
+        broker.lease("ann", max=40)
+        broker.lease("bob")
+        self.assertEqual([(one["worker"], one.get("leases_of_worker")) for one in broker.state()["held"]],
+                         [("ann", 40)] * 5 + [("bob", None)])
+
     def test_a_worker_killed_again_and_again_loses_no_task(self):
         broker = self.broker()
         broker.ask_json("PUT", "/queues/demo", {"max_attempts": 100})

@@ -410,7 +410,11 @@ paths:
                     type: array
                     maxItems: 100
                     items: {$ref: "#/components/schemas/Worker"}
-                  held: {type: array, items: {$ref: "#/components/schemas/HeldTask"}}
+                  held:
+                    description: The five leases that end first, for up to a hundred pairs of a worker and a queue.
+                    type: array
+                    maxItems: 500
+                    items: {$ref: "#/components/schemas/HeldTask"}
                   completed:
                     description: The most recent ones and their workers, newest last.
                     type: array
@@ -592,6 +596,10 @@ components:
         worker: {$ref: "#/components/schemas/Name"}
         attempt: {type: integer, minimum: 1, maximum: 100}
         max_attempts: {type: integer, minimum: 1, maximum: 100}
+        leases_of_worker:
+          description: How many the worker holds in this queue. Present only if `held` omits some of them.
+          type: integer
+          minimum: 1
         heard_at_ms:
           description: When the worker leased the task, or last extended the lease.
           type: integer

@@ -1,4 +1,5 @@
 // The nodes' responses as the states of the dashboard's components.
+import { isOwnCore } from './page/frame.js';
 import { replicaChips, UNKNOWN } from './page/replicas.js';
 
 /** @import { Chip, Table } from './page/cluster.js' */
@@ -49,10 +50,13 @@ export async function readReport(get, previous) {
     get('copies').then((response) => response.json()),
     get('events').then((response) => response.json()),
   ]);
+  // After a restart, which has new events, the same version may have another value.
+  const isSameRun = previous?.events.some((old) => events.some(({ at_ms }) => at_ms === old.at_ms));
   const replicas = await Promise.all(
     copies.slice(0, MAX_KEYS).map((copy) => {
-      const { version, value } = previous?.replicas.get(copy.key) ?? {};
-      return version === copy.version && value !== UNKNOWN ? { ...copy, value } : readReplica(get, copy);
+      const { version, value } = (isSameRun && previous?.replicas.get(copy.key)) || {};
+      if (version === copy.version && value !== UNKNOWN) return { ...copy, value };
+      return readReplica(get, copy).catch(() => ({ ...copy, value: UNKNOWN })); // the core may never reply
     }),
   );
   return {
@@ -61,7 +65,7 @@ export async function readReport(get, previous) {
     leader,
     events,
     term: epoch,
-    note: `epoch ${epoch}`,
+    note: epoch === 0 && isOwnCore() ? '' : `epoch ${epoch}`, // the reader's core may report none
     members: members.map((member) => member.id),
     voters: members.map((member) => member.id),
     hasMajority: hears_majority,

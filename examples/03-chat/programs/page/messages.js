@@ -42,6 +42,7 @@ export class MessageList {
   #pending = new Map();
   #isFollowing = true;
   #isComplete = false; // the room has nothing older
+  #next = 0;
   #isRefreshDue = false;
   #scrollTop = 0;
 
@@ -64,9 +65,15 @@ export class MessageList {
     new ResizeObserver(() => this.#refreshSoon()).observe(this.element);
   }
 
-  /** The number of the first message in the list, or 0. */
+  /** @param {number} first the number of the next message; a server may send none of those before it */
+  beginAt(first) {
+    this.#next = first;
+    this.#refreshSoon();
+  }
+
+  /** The number of the first message in the list, or else of the next message. */
   get oldest() {
-    return Number(this.#blocks.querySelector('[data-number]')?.getAttribute('data-number') ?? 0);
+    return Number(this.#blocks.querySelector('[data-number]')?.getAttribute('data-number') ?? this.#next);
   }
 
   /** @type {(message: Message, isHistory: boolean) => void} */

@@ -9,7 +9,7 @@ const SLOW_MS = 6000; // without a response; then the server is asked why
 const REQUEST_TIMEOUT_MS = 30000; // then the connection is replaced
 const MAX_PENDING = 100; // messages per room
 const MAX_TEXT_BYTES = 10000; // no server accepts more, and this always fits into a frame
-const NO_RESPONSE = 'A request has had no response for several seconds. Check that the broker is running.';
+export const NO_RESPONSE = 'A request has had no response for several seconds.';
 const TEMPORARY = new Set(['too_fast', 'too_busy', 'no_space', 'no_broker', 'not_in_room', 'left']);
 const REASONS = {
   too_long: 'the message is too long (the default limit is 4,000 bytes)',
@@ -172,14 +172,14 @@ export class Talk {
     joined: (room, { log, first, last }) => {
       const isBack = room.log === log && last >= room.last;
       if (isBack) {
-        const gap = `Messages ${room.last + 1} to ${first - 1} are no longer available.`;
-        if (first > room.last + 1) this.#page.note(room, gap);
+        if (first > room.last + 1) this.#page.gap(room, room.last + 1, first - 1);
         if (last >= first) this.#page.note(room, 'While you were away');
       } else if (room.log !== undefined) {
         this.#page.reset(room);
         for (const message of room.pending) message.log = undefined;
       }
       Object.assign(room, { log, last: first - 1, known: last, isJoined: true, isSlow: false, isBack });
+      this.#page.joined(room, first);
       clearTimeout(room.timer);
       this.checkReadiness(); // a successful join does not show that the broker is back
       this.#sendFirst(room);

@@ -97,7 +97,7 @@ jobs:
           files=$GITHUB_SERVER_URL/$GITHUB_REPOSITORY/blob/$GITHUB_REF_NAME
           cat >notes.md <<NOTES
           See the [changelog]($files/CHANGELOG.md).
-          The [Docker image]($files/src/reference/prerequisites.md#a-prebuilt-image) is \`$image\`.
+          The [Docker image]($files/src/reference/other-setups.md#a-prebuilt-image) is \`$image\`.
           The image and the packages check C++ answers only in the book's pages.
           NOTES
           sha256sum -- *.tar.gz >SHA256SUMS

@@ -44,7 +44,7 @@ class Image(unittest.TestCase):
         return self.docker("exec", NAME, "bash", "-c", command, status=status)
 
     def start(self):
-        page = (ROOT / "src/reference/prerequisites.md").read_text()
+        page = (ROOT / "src/reference/other-setups.md").read_text()
         command = re.search(r"\$ docker (run .*) IMAGE", page)[1].replace(" course", f" {NAME}")
         self.docker(*re.sub(r"127\.0\.0\.1:(\d+)(?:-(\d+))?:", moved, command).split(), IMAGE)
         self.request(3000, "/")

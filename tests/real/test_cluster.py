@@ -302,7 +302,7 @@ class Starts(ClusterTest):
             ("is not an IP address", "--peer-listen", "nonsense", "--port", "0"),
         ):
             with self.subTest(flags=flags):
-                status, said = self.run_to_end(NODE, *flags)
+                status, said = self.run_to_end(NODE, "--in-memory", *flags)
                 self.assertNotEqual(status, 0, said)
                 self.assertIn(words, said)
                 self.assertNotIn("listening", said)

@@ -12,7 +12,7 @@ class OpenApi(OpenApiTest):
 
     def test_every_answer_is_as_described(self):
         place = ("--port", free_port(), "--peer-port", free_port(), "--data-dir", self.folder / "data")
-        node = Node(NODE, "--in-memory", *place, "--request-timeout-ms", 500)
+        node = Node(NODE, *place, "--request-timeout-ms", 500)
         self.addCleanup(node.clean_up)
         node.wait_until_it_listens()
         wait_for(lambda: node.cluster().get("leader"), "the node to lead")

@@ -25,7 +25,7 @@ class Pairing(LabTest):
             core = ["--core", self.server] if self.kind == CORE else []
             self.lab_ok("up", self.name, *core, "-d", f"--port={self.name}={port}")
         elif self.name == "chat":
-            self.start(self.server, "--port", port).wait_for_line(str(port))
+            self.start(self.server, "--in-memory", "--port", port).wait_for_line(str(port))
         elif self.name == "queue":
             self.nodes = [Node(self, self.command(self.server), port).start()]
         else:

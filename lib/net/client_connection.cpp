@@ -114,6 +114,7 @@ void ClientConnection::finish_call() {
   const core::RequestId request = *std::exchange(call_, std::nullopt);
   const auto self = shared_from_this();
   sink_.on_answered(*this, request, std::move(response));
+  was_told_to_close_ = !keep_alive;
   if (!keep_alive) close(server_ + " ended the connection");
 }
 

@@ -43,6 +43,9 @@ class ClientConnection : public std::enable_shared_from_this<ClientConnection> {
   void check_deadline(SteadyTime now);
   void close(const std::string& why);
 
+  /// Whether a complete response has said that the connection ends.
+  bool was_told_to_close() const { return was_told_to_close_; }
+
  private:
   void read();
   bool parse(std::string& why);
@@ -57,6 +60,7 @@ class ClientConnection : public std::enable_shared_from_this<ClientConnection> {
 
   bool open_ = false;
   bool closed_ = false;
+  bool was_told_to_close_ = false;
   bool writing_ = false;
   SteadyTime since_ = std::chrono::steady_clock::now();  // connecting, or the call
   std::optional<core::RequestId> call_;

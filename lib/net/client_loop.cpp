@@ -189,14 +189,15 @@ void ClientLoop::Impl::on_answered(ClientConnection&, core::RequestId request, C
 void ClientLoop::Impl::on_gone(ClientConnection& connection, const std::string& why) {
   std::erase_if(connections_, [&](const Connection& one) { return one.get() == &connection; });
   if (stopped_) return;
-  if (connections_.empty()) return lost(why);
+  if (connections_.empty())
+    return lost(why + (connection.was_told_to_close() ? "; reconnecting" : "; trying again"));
   // The others may be busy for long: a call that waits needs a connection of its own.
   if (!waiting_.empty()) connect_later();
 }
 
 /// The last connection is gone: the core is told, and after a while another server is tried.
 void ClientLoop::Impl::lost(const std::string& why) {
-  if (backoff_.fresh()) spdlog::warn("{}; trying again", why);
+  if (backoff_.fresh()) spdlog::warn("{}", why);
   refuse_waiting("the connection was lost");
   if (std::exchange(connected_, false)) driver_.on_disconnected();
   ++server_;

@@ -32,7 +32,9 @@ serve<Command, Output>(async (command, alive) => {
   const key = JSON.stringify(script);
   if (script && last?.key !== key) last = { key, spawn: await spawnerOf(script) };
   alive();
-  return runWasi(program, command, last?.spawn, alive);
+  const output = runWasi(program, command, last?.spawn, alive);
+  if (output.crash) last = undefined; // the interpreter may be unusable
+  return output;
 });
 
 Error.stackTraceLimit = 50; // a trap is many frames below the reader's code

@@ -12,6 +12,7 @@ import { type Core, NotBuilt, type Run, replayCommand, run } from "../engine/ind
 import { causeIn, symptomAt } from "./culprit.ts";
 import { drawExplanation } from "./explained.ts";
 import { placeholderFor } from "./placeholder.ts";
+import { isPromise } from "./promises.ts";
 import { Recording } from "./recording.ts";
 import { SCENARIOS } from "./scenarios/index.ts";
 import { sandbox } from "./scenarios/sandbox.ts";
@@ -21,9 +22,7 @@ import { Viewer } from "./viewer.ts";
 
 const LEAD_IN_MS = 2000;
 
-/** A problem of the reader's own need not name its promises. */
-const headlineOf = ({ name }: Finding): string =>
-  name === "check" || name === "invariant" ? "This run fails" : `This run breaks ${name}`;
+const headlineOf = ({ name }: Finding): string => (isPromise(name) ? `This run breaks ${name}` : "This run fails");
 
 export class Playground extends HTMLElement {
   constructor() {

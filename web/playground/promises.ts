@@ -11,6 +11,19 @@ export interface Judge {
   brokenAt(now: number): string | undefined;
 }
 
+/** Findings of lib/generic that are no promise: a Problem's two methods, an exception, and a limit of the simulator. */
+const OTHER_FINDINGS = new Map([
+  ["check", "breaks the program's own “check”"],
+  ["invariant", "breaks the program's own “invariant”"],
+  ["error", "stops with an error"],
+  ["limit", "exceeds a limit of the simulator"],
+]);
+
+export const isPromise = (finding: string): boolean => !OTHER_FINDINGS.has(finding);
+
+/** What a run with this finding does, such as "breaks the promise “one-leader”". */
+export const failureOf = (finding: string): string => OTHER_FINDINGS.get(finding) ?? `breaks the promise “${finding}”`;
+
 interface PromiseState {
   name: string;
   sentence: string;
@@ -27,7 +40,7 @@ export function promisesAt({ run, system, findings, end }: Recording, now: numbe
   // A scripted scenario announces no cluster and ignores its plan, and other findings end a run early.
   const checksLiveness = /^\S+ #\d+ heal\{/m.test(run.plan) && run.events[0]?.kind === "cluster" && others.length === 0;
   const stateOf = (name: string, isFound: boolean): [Tone, string] => {
-    if (name === broken || (isFound && !judge?.hasGoal)) return ["bad", "broken"];
+    if (name === broken || (isFound && !judge?.hasGoal)) return ["bad", isPromise(name) ? "broken" : "found"];
     if (isFound) return ["warning", "flagged by the checker"];
     const isLiveness = system.liveness.includes(name);
     if (isLiveness && !checksLiveness) return ["quiet", "not checked here"];

@@ -3,6 +3,7 @@ import type { Tone } from "../../lib/page/cluster.js";
 import type { Finding, Message, Run } from "../engine/events.ts";
 import type { Culprit } from "./culprit.ts";
 import { faultNotes, type Outage, outagesOf } from "./faults.ts";
+import { isPromise } from "./promises.ts";
 import { generic } from "./systems/generic.ts";
 import { SYSTEMS } from "./systems/index.ts";
 import { hasLoad, SECOND, underLoad } from "./systems/load.ts";
@@ -177,8 +178,7 @@ export class Recording implements Cast {
     for (const event of this.run.events) if (event.at <= this.end) observer.see(event);
     observer.see({ at: this.end, kind: "note" });
     for (const { at, name, text } of findings) {
-      const isUnnamed = name === "check" || name === "invariant"; // a Problem's methods
-      notes.push({ at, tone: "bad", text: `${isUnnamed ? "What went wrong" : `${name} is broken`}: ${text}.` });
+      notes.push({ at, tone: "bad", text: `${isPromise(name) ? `${name} is broken` : "What went wrong"}: ${text}.` });
     }
     return notes.filter(({ at }) => at <= this.end).sort((a, b) => a.at - b.at);
   }

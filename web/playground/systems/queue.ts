@@ -314,8 +314,9 @@ export const uploadOnce = (...names: string[]): string =>
 
 export const queue: System = {
   nodeName: () => "Broker",
+  // A photo is stored as a task, so that reply keeps the task's number.
   rename: (text, { run }) =>
-    text.replace(/\b[Tt]ask (\d+)(?: \(\w+\.jpg\))?/g, (task, id) => {
+    text.replace(/(?<!stored as )\b[Tt]ask (\d+)(?: \(\w+\.jpg\))?/g, (task, id) => {
       const leases = run.messages.flatMap(({ body }) => (body?.type === "leased" ? body.tasks : []));
       const payloads = new Set(leases.filter((lease) => lease.task === Number(id)).map(({ payload }) => payload));
       return payloads.size === 1 ? nameOf(id, [...payloads][0]) : task;

@@ -87,6 +87,7 @@
   }
 
   for (const radio of document.querySelector('.languages')?.querySelectorAll('input') ?? []) {
+    radio.autocomplete = 'off'; // as for the menus in settings.js
     radio.onchange = () => course.choose('language', radio.value);
     radio.onkeydown = (event) => event.stopPropagation(); // mdBook would turn the page
     course.follow(({ language }) => {

@@ -62,13 +62,13 @@
   function makeRoomForCode(event) {
     const frame = /** @type {Element} */ (event.target).closest('.ex-code, .ex-tools')?.closest('.ex-frame');
     const toggle = /** @type {HTMLInputElement} */ (document.getElementById('mdbook-sidebar-toggle-anchor'));
-    const isPassing = event instanceof KeyboardEvent && ['Tab', 'Shift'].includes(event.key);
+    const isPassing = event instanceof KeyboardEvent && ['Tab', 'Shift', 'Escape'].includes(event.key);
     if (!frame || isPassing || hasClosedSidebar || !toggle.checked || innerWidth >= WIDE_WINDOW_PX) return;
     hasClosedSidebar = true;
     const { position } = getComputedStyle(frame);
     document.documentElement.classList.add('sidebar-resizing'); // turns off mdBook's animation
     toggle.click();
-    course.save('mdbook-sidebar', 'visible');
+    stored.save({ 'mdbook-sidebar': 'visible' });
     // If the editor has only now moved beside its text, show the beginning of that text, which is the task.
     if (getComputedStyle(frame).position !== position) frame.closest('.bench')?.scrollIntoView();
     frame.scrollIntoView({ block: 'nearest' });

@@ -1,7 +1,7 @@
 // Where the reader last worked, and where "Continue" therefore leads. Using an editor, a playground or a checkbox moves
 // the place at once. Reading moves it after a while, so that looking something up does not.
 /// <reference path="progress.js" />
-// biome-ignore lint/correctness/noUnusedVariables: front.js, routes.js and search.js use it
+// biome-ignore lint/correctness/noUnusedVariables: the other scripts use it
 const place = (() => {
   const KEY = 'course-last-page';
   const READING_ON_MS = 1000;
@@ -20,8 +20,10 @@ const place = (() => {
   // A diagram that is drawn late can push a link's target down the window.
   const headingInView = () =>
     headings().findLast((one) => one.getBoundingClientRect().top < innerHeight * (one.matches(':target') ? 1 : 0.5));
-  const isSaved = () => Boolean(course.load(KEY));
-  const forget = () => course.save(KEY, '');
+  const isSaved = () => Boolean(stored.load(KEY));
+  const forget = () => stored.save({ [KEY]: '' });
+  /** @type {(list: Page[], value?: string | null) => number} -1 if the place is on none of these pages */
+  const indexIn = (list, value = stored.load(KEY)) => list.findIndex(({ name }) => name === value?.split('#')[0]);
   /** @type {(section: string, exercise: string) => boolean} */
   const isUnsolved = (section, exercise) =>
     !progress.listed(progress.KEYS.done).has(progress.nameOf(section)) &&
@@ -35,7 +37,7 @@ const place = (() => {
    */
   function next(route = []) {
     const done = progress.listed(progress.KEYS.done);
-    const [saved, heading, edited] = (course.load(KEY) ?? '').split('#');
+    const [saved, heading, edited] = (stored.load(KEY) ?? '').split('#');
     /** @type {<T extends Page>(list: T[]) => T[]} */
     const unfinished = (list) => {
       const index = list.findIndex(({ name }) => name === saved);
@@ -48,12 +50,21 @@ const place = (() => {
     return page && { ...page, href: course.root + page.name };
   }
 
+  /**
+   * Whether `value` is a place on a later page than the saved one: on the route if both are on it, or else in the book.
+   * @type {(value: string, route?: Page[]) => boolean}
+   */
+  function isAhead(value, route = []) {
+    const list = indexIn(route) >= 0 && indexIn(route, value) >= 0 ? route : pages;
+    return indexIn(list, value) > indexIn(list);
+  }
+
   /** @type {(heading: Element | undefined, edited?: string) => void} */
   function save(heading, edited) {
     if (!heading) return;
     const here = `${progress.page}#${heading.id}`;
-    if (!progress.listed(progress.KEYS.done).has(progress.page)) course.save(KEY, here);
-    else if (edited && isUnsolved(here, edited)) course.save(KEY, `${here}#${edited}`);
+    if (!progress.listed(progress.KEYS.done).has(progress.page)) stored.save({ [KEY]: here });
+    else if (edited && isUnsolved(here, edited)) stored.save({ [KEY]: `${here}#${edited}` });
   }
 
   /** @param {Page[]} [route] */
@@ -80,5 +91,5 @@ const place = (() => {
     for (const type of ['click', 'keydown', 'input', 'lab-edit']) addEventListener(type, onWork, true);
   }
 
-  return { next, track, isSaved, forget, headingInView };
+  return { KEY, next, track, isSaved, forget, indexIn, isAhead, headingInView };
 })();

@@ -93,8 +93,12 @@ const startWidget = (() => {
   });
 
   const playgrounds = [...document.querySelectorAll('lab-playground')];
-  const startLinked = () =>
-    playgrounds.filter((one) => location.hash.startsWith(`#play=${one.getAttribute('name')}&`)).map(start);
+  function startLinked() {
+    for (const one of playgrounds.filter((one) => location.hash.startsWith(`#play=${one.getAttribute('name')}&`))) {
+      course.unfold(one);
+      start(one);
+    }
+  }
   addEventListener('hashchange', startLinked);
   startLinked();
   return start;

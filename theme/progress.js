@@ -24,7 +24,7 @@ const progress = (() => {
   /** @type {(key: string) => Set<string>} */
   function listed(key) {
     try {
-      return new Set(JSON.parse(course.load(key) ?? '[]').map(nameOf));
+      return new Set(JSON.parse(stored.load(key) ?? '[]').map(nameOf));
     } catch {
       return new Set();
     }
@@ -35,7 +35,7 @@ const progress = (() => {
     const names = listed(key);
     if (isListed) names.add(name);
     else names.delete(name);
-    course.save(key, JSON.stringify([...names]));
+    stored.save({ [key]: JSON.stringify([...names]) });
     show();
   }
 
@@ -46,7 +46,8 @@ const progress = (() => {
 
   /** @type {(name: string, words: string, needs: string[]) => HTMLElement} */
   function boxFor(name, words, needs) {
-    const box = make('input', { type: 'checkbox', onchange: () => record(KEYS.done, name, box.checked) });
+    const box = make('input', { type: 'checkbox', autocomplete: 'off' }); // as for the menus in settings.js
+    box.onchange = () => record(KEYS.done, name, box.checked);
     marks.push({ name, box, needs });
     return make('label', { className: 'mark' }, box, ` ${words}`);
   }
@@ -104,13 +105,26 @@ const progress = (() => {
   const finish = () => record(KEYS.done, page, true);
   const canFinish = () => marks.some(({ name }) => name === page);
 
+  /**
+   * The link under "Next" finishes a page. So do the arrow and its key, except for a reader who has not got that far.
+   * @param {Element} next
+   */
+  function finishOnLeaving(next) {
+    const turnPage = () => next.getBoundingClientRect().top < innerHeight && finish();
+    document.querySelector('#next ~ p a')?.addEventListener('click', finish);
+    for (const arrow of document.querySelectorAll('nav a.next')) arrow.addEventListener('click', turnPage);
+    // mdBook, whose listener is on the document, prevents the default when it turns the page.
+    addEventListener('keydown', ({ key, defaultPrevented }) => key === 'ArrowRight' && defaultPrevented && turnPage());
+  }
+
   if (opened) {
     const part = partOf(opened.href);
     if (part) document.querySelector('main h1')?.before(make('p', { className: 'eyebrow' }, part));
     for (const heading of document.querySelectorAll('main :is(h2, h3)[id^="exercise-"]')) addExerciseBox(heading);
-    if (!document.querySelector('.hero')) {
-      document.getElementById('next')?.before(boxFor(page, 'I have finished this page', []));
-      document.querySelector('#next ~ p a')?.addEventListener('click', finish);
+    const next = document.getElementById('next');
+    if (next && !document.querySelector('.hero')) {
+      next.before(boxFor(page, 'I have finished this page', []));
+      finishOnLeaving(next);
     }
   }
   document.addEventListener('lab-solved', onSolved);

@@ -1,20 +1,23 @@
 // The page of routes shows the progress on each. Once the reader follows one, "Next" and the arrows stay on it.
 /// <reference path="place.js" />
-// biome-ignore lint/correctness/noUnusedVariables: front.js uses it
+// biome-ignore lint/correctness/noUnusedVariables: front.js and work.js use it
 const routes = (() => {
   const { make } = course;
-  const KEY = 'lab-route';
+  const KEY = 'course-route';
   /** @typedef {{title: string, pages: {name: string, title: string}[]}} Route */
 
-  /** @returns {Route | undefined} */
-  function followed() {
+  /** @type {(text: string | null) => Route | undefined} */
+  function parse(text) {
     try {
-      const route = JSON.parse(course.load(KEY) ?? '');
-      return Array.isArray(route.pages) ? route : undefined;
+      /** @type {Route} */
+      const route = JSON.parse(text ?? '');
+      return route.pages.every(({ name }) => typeof name === 'string') ? route : undefined;
     } catch {
       return undefined;
     }
   }
+
+  const followed = () => parse(stored.load(KEY));
 
   /** @param {Element} box */
   function addProgress(box) {
@@ -24,27 +27,30 @@ const routes = (() => {
     const pages = links.map((link) => ({ name: progress.nameOf(link.href), title: link.textContent }));
     const title = heading?.textContent;
     const route = JSON.stringify({ title, pages });
-    if (followed()?.title === title) course.save(KEY, route); // its pages may have changed since
+    if (followed()?.title === title) stored.save({ [KEY]: route }); // its pages may have changed since
     const follow = make('a', {});
     const leave = make('button', { className: 'route-leave' }, 'Stop following it');
     const count = make('span', {});
     box.prepend(make('div', { className: 'start' }, follow, count, leave));
 
+    // A reader who joins a route keeps a place that is on it.
+    const startsOver = () => leave.hidden && place.indexIn(pages) < 0;
+
     function show() {
       const done = progress.listed(progress.KEYS.done);
       const left = pages.filter(({ name }) => !done.has(name));
-      leave.hidden = course.load(KEY) !== route;
-      const next = leave.hidden || left.length === 0 ? undefined : place.next(pages);
+      leave.hidden = stored.load(KEY) !== route;
+      const next = left.length > 0 && !startsOver() ? place.next(pages) : undefined;
       follow.href = next?.href ?? course.root + (left[0] ?? pages[0]).name;
-      follow.textContent = next ? `Continue: ${next.title}` : 'Follow this route';
+      follow.textContent = next && !leave.hidden ? `Continue: ${next.title}` : 'Follow this route';
       count.textContent = `${pages.length - left.length} of ${pages.length} pages finished`;
     }
     follow.onclick = () => {
-      if (leave.hidden) place.forget();
-      course.save(KEY, route);
+      if (startsOver()) place.forget();
+      stored.save({ [KEY]: route });
     };
     leave.onclick = () => {
-      course.save(KEY, '');
+      stored.save({ [KEY]: '' });
       show();
       follow.focus();
     };
@@ -75,5 +81,5 @@ const routes = (() => {
   // "Continue" could never move on from a page that cannot be finished.
   if (progress.canFinish()) place.track(route?.pages);
   progress.show();
-  return { followed };
+  return { KEY, parse, followed };
 })();

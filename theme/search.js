@@ -1,5 +1,5 @@
 // A search result leads to a section, and mdBook marks the words. If that section has a word only inside a fold, this
-// opens the fold. Other folds stay closed, because they may hold a solution.
+// opens the fold. Other folds stay closed, because they may hold a solution. A long section scrolls to its first mark.
 /// <reference path="place.js" />
 addEventListener('load', () => {
   const items = [...document.querySelectorAll('main :is(h1, h2, h3, mark[data-markjs]:not([hidden] *))')];
@@ -10,8 +10,13 @@ addEventListener('load', () => {
     const same = marks.filter((other) => other.textContent.toLowerCase() === mark.textContent.toLowerCase());
     if (same.some((other) => other.checkVisibility())) continue;
     course.unfold(mark);
-    mark.scrollIntoView({ block: 'center' });
   }
+  const [arrival] = /** @type {PerformanceNavigationTiming[]} */ (performance.getEntriesByType('navigation'));
+  if (arrival?.type !== 'navigate') return; // a reload and Back restore the reader's own position
+  const first = marks.find((mark) => mark.checkVisibility());
+  const top = first?.getBoundingClientRect().top ?? 0;
+  // Near the top of the window, no diagram that is drawn later can come above it and push it out of view.
+  if (top > innerHeight / 2) scrollBy(0, top - 120);
 });
 
 // mdBook scrolls to the top to open the search. Closing it returns to the text, unless the reader has scrolled on. The

@@ -1,6 +1,7 @@
 // The reader's two choices, which the menu bar offers and the browser remembers: a programming language, and whether
 // steps are taken in the page or with real processes. They are data-language and data-way on <html>, and a change
 // fires "lab-settings" on the document. The theme's other scripts share the helpers in `course`.
+/// <reference path="storage.js" />
 // biome-ignore lint/correctness/noUnusedVariables: the theme's other scripts use it
 const course = (() => {
   const isServed = document.querySelector('meta[name="lab-served"]') !== null;
@@ -15,34 +16,13 @@ const course = (() => {
       initial: isServed ? 'cpp' : 'typescript', // in a page, TypeScript needs no large download
     },
     way: {
-      key: 'lab-way', // not "course-": it belongs to this address, so it is not exported
+      key: 'course-way',
       label: 'Where you work',
       options: { browser: 'In the browser', machine: 'On your machine' },
       initial: isServed ? 'machine' : 'browser',
     },
   };
   const chosen = document.documentElement.dataset;
-  /** @type {Map<string, string>} */
-  const unsaved = new Map();
-
-  /** @param {string} key */
-  function load(key) {
-    try {
-      return unsaved.get(key) ?? localStorage.getItem(key);
-    } catch {
-      return null;
-    }
-  }
-
-  /** @type {(key: string, text: string) => void} */
-  function save(key, text) {
-    try {
-      localStorage.setItem(key, text);
-      unsaved.delete(key);
-    } catch {
-      unsaved.set(key, text); // it lasts until the reader leaves the page
-    }
-  }
 
   /**
    * Strings among the children stay text.
@@ -69,7 +49,7 @@ const course = (() => {
   function apply() {
     const before = JSON.stringify({ ...chosen });
     for (const [name, { key, options, initial }] of Object.entries(SETTINGS)) {
-      chosen[name] = Object.keys(options).find((value) => value === load(key)) ?? initial;
+      chosen[name] = Object.keys(options).find((value) => value === stored.load(key)) ?? initial;
     }
     if (JSON.stringify({ ...chosen }) !== before) document.dispatchEvent(new Event('lab-settings'));
   }
@@ -80,7 +60,7 @@ const course = (() => {
    */
   function choose(name, value, anchor) {
     const top = anchor?.getBoundingClientRect().top ?? 0;
-    save(SETTINGS[name].key, value);
+    stored.save({ [SETTINGS[name].key]: value });
     apply();
     if (anchor) scrollBy(0, anchor.getBoundingClientRect().top - top);
   }
@@ -99,21 +79,14 @@ const course = (() => {
   function selectFor(name) {
     const { label, options } = SETTINGS[name];
     const entries = Object.entries(options).map(([value, text]) => new Option(text, value));
-    const select = make('select', { ariaLabel: label, title: label }, ...entries);
+    // With autocomplete, Back would restore the value that the menu had when the reader left the page.
+    const select = make('select', { ariaLabel: label, title: label, autocomplete: 'off' }, ...entries);
     select.onchange = () => choose(name, select.value);
     select.onkeydown = (event) => event.stopPropagation(); // mdBook would turn the page
     follow((now) => {
       select.value = now[name];
     });
     return select;
-  }
-
-  /** The editor once had a choice of its own, and the reader's code is in that language. */
-  function adoptEditorLanguage() {
-    const language = load('course-editor-language');
-    if (language === null) return;
-    localStorage.removeItem('course-editor-language');
-    save(SETTINGS.language.key, language.replace('c++', 'cpp'));
   }
 
   /** Playgrounds and editors cannot start from a file, and a book from mdBook alone does not have them. */
@@ -125,7 +98,6 @@ const course = (() => {
     return true;
   }
 
-  adoptEditorLanguage();
   apply();
   const isTextOnly = detectTextOnly();
   addEventListener('storage', apply); // chosen in another window
@@ -135,5 +107,5 @@ const course = (() => {
   const selects = make('div', { className: 'settings' }, selectFor('language'), selectFor('way'));
   document.querySelector('.right-buttons')?.before(selects);
 
-  return { SETTINGS, isServed, hasBuilder, isTextOnly, root, load, save, make, unfold, choose, follow };
+  return { SETTINGS, isServed, hasBuilder, isTextOnly, root, make, unfold, choose, follow };
 })();

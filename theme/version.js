@@ -1,7 +1,7 @@
 // Notices when the site is replaced under this page. README.md explains how. The scripts of an outdated page may be
 // gone from the server, so this one runs first and uses no other.
 const siteVersion = (() => {
-  const UPDATED = 'The course was updated. Reload; your work is saved.';
+  const UPDATED = 'The course was updated. Reload the page to continue.';
   const HASHED_NAME = /[\w-]+-[0-9a-f]{8}\.(js|css)\b/g; // as mdBook names its search index, and the theme's files
   const TIMEOUT_MS = 30_000;
   const folder = new URL('../web/', /** @type {HTMLScriptElement} */ (document.currentScript).src);

@@ -1,6 +1,6 @@
 // Exports everything that the course keeps in this browser as one file, and imports such a file. An import merges
-// progress, keeps a backup of any code that it replaces, and changes either everything or nothing.
-/// <reference path="progress.js" />
+// progress, keeps a version of any code that it replaces, and changes either everything or nothing.
+/// <reference path="routes.js" />
 (() => {
   const { make } = course;
   const FORMAT = 'distributed-systems-course/1';
@@ -8,11 +8,21 @@
   const MAX_ITEMS = 5000;
   const KEY = /^course-[\w-]+(\/.{1,300})?$/;
   const LISTS = [progress.KEYS.done, progress.KEYS.solved];
+  const ANSWER = /^course-answer\/([^/]+)\/([^/]+\.(\w+))$/;
   const NOT_AN_EXPORT = 'This is not a file that "Export my work" wrote, or it is damaged.';
+  /** @type {Record<string, string>} */
+  const STORAGE_ERRORS = {
+    SecurityError: 'This browser blocks storage for this site.',
+    QuotaExceededError: 'This browser has no room for the work in this file.',
+  };
+  /** @typedef {{writes: Record<string, string | null>, news: string[]}} Plan what to store, and what to say */
   const status = make('p', { role: 'status' });
 
   function exportWork() {
-    const items = Object.fromEntries(Object.entries(localStorage).filter(([key]) => KEY.test(key)));
+    const keys = stored.keys().filter((key) => KEY.test(key));
+    const items = Object.fromEntries(keys.map((key) => [key, stored.load(key)]));
+    // Another address may have another default, whose editors would not show the reader's code.
+    items[course.SETTINGS.language.key] = document.documentElement.dataset.language ?? '';
     for (const key of LISTS) items[key] = JSON.stringify([...progress.listed(key)]);
     const href = URL.createObjectURL(new Blob([JSON.stringify({ format: FORMAT, items }, null, 1)]));
     const download = `course-work-${new Date().toISOString().slice(0, 10)}.json`;
@@ -35,61 +45,94 @@
     }
   }
 
-  /** @type {(file: File) => Promise<[string, string][]>} */
+  /** @type {(file: File) => Promise<Record<string, string>>} */
   async function itemsOf(file) {
     if (file.size > MAX_MB * 1e6) throw new Error(`This file is larger than ${MAX_MB} MB, which no export is.`);
     const text = await file.arrayBuffer().then(decode);
     try {
       const { format, items } = JSON.parse(text);
       const entries = Object.entries(items);
-      if (format === FORMAT && entries.length <= MAX_ITEMS && entries.every(isValid)) return entries;
+      if (format === FORMAT && entries.length <= MAX_ITEMS && entries.every(isValid)) return items;
     } catch {
       // Whatever is wrong with it, the advice is the same.
     }
     throw new Error(NOT_AN_EXPORT);
   }
 
-  /** @type {(entry: [string, string]) => [string, string][]} */
-  function writesFor([key, value]) {
-    const old = localStorage.getItem(key);
-    if (LISTS.includes(key)) {
-      return [[key, JSON.stringify([...new Set([...progress.listed(key), ...JSON.parse(value)])])]];
+  /**
+   * The files of each answer, by EXERCISE/LANGUAGE as in web/editor/storage.ts.
+   * @type {(keys: string[], load: (key: string) => string | null) => Map<string, Record<string, string | null>>}
+   */
+  function answersIn(keys, load) {
+    const answers = new Map();
+    for (const [key, exercise, file, extension] of keys.map((key) => key.match(ANSWER)).filter((match) => !!match)) {
+      const id = `${exercise}/${extension.replace('hpp', 'cpp')}`;
+      answers.set(id, { ...answers.get(id), [file]: load(key) });
     }
-    if (old === null || old === value || !key.includes('/') || key.startsWith('course-backup/')) return [[key, value]];
-    return [
-      [`course-backup/${Date.now()}/${key}`, old], // where web/editor/storage.ts looks for earlier versions
-      [key, value],
-    ];
+    return answers;
   }
 
-  /** @param {[string, string][]} writes */
-  function writeAll(writes) {
-    /** @type {[string, string | null][]} */
-    const undo = [];
-    try {
-      for (const [key, value] of writes) {
-        const old = localStorage.getItem(key);
-        localStorage.setItem(key, value);
-        undo.unshift([key, old]);
-      }
-    } catch {
-      for (const [key, old] of undo) {
-        if (old === null) localStorage.removeItem(key);
-        else localStorage.setItem(key, old);
-      }
-      throw new Error('This browser has no room for the work in this file.');
+  /**
+   * An answer in the file replaces the whole answer here, which becomes a version.
+   * @type {(items: Record<string, string>, plan: Plan) => void}
+   */
+  function mergeAnswers(items, { writes, news }) {
+    const keys = [...stored.keys(), ...Object.keys(items)];
+    const times = keys.map((key) => Number(key.match(/^course-version\/.*\/(\d{1,15})$/)?.[1] ?? 0) + 1);
+    const own = answersIn(stored.keys(), stored.load);
+    const imported = answersIn(Object.keys(items), (key) => items[key]);
+    const replaced = new Set();
+    for (const [id, theirs] of imported) {
+      const [files, [exercise], startKey] = [own.get(id), id.split('/'), `course-start/${id}`];
+      writes[startKey] = items[startKey] ?? null;
+      if (!files || Object.keys({ ...files, ...theirs }).every((name) => files[name] === theirs[name])) continue;
+      for (const name of Object.keys(files)) writes[`course-answer/${exercise}/${name}`] = theirs[name] ?? null;
+      const version = { files, start: Number(stored.load(startKey)), reason: 'before an import' };
+      writes[`course-version/${id}/${Math.max(Date.now(), ...times)}`] = JSON.stringify(version);
+      replaced.add(exercise);
     }
+    news.push(`Imported your progress and ${imported.size} ${imported.size === 1 ? 'answer' : 'answers'}.`);
+    const names = new Intl.ListFormat('en').format(replaced);
+    if (names) news.push(`This replaced your code for ${names}, which is now under "Versions" in its editor.`);
+  }
+
+  /**
+   * A choice that the reader has made in this browser stays.
+   * @type {(items: Record<string, string>, plan: Plan) => void}
+   */
+  function mergeChoices(items, { writes, news }) {
+    /** @type {(key: string, label: string, nameOf: (value: string | null) => unknown, initial?: string) => void} */
+    function merge(key, label, nameOf, initial = '') {
+      const [own, theirs] = [nameOf(stored.load(key)), nameOf(items[key] ?? null)];
+      if (own || !theirs) delete writes[key];
+      if (!theirs || theirs === (own ?? nameOf(initial))) return;
+      news.push(own ? `${label} is still "${own}"; the file has "${theirs}".` : `${label} is now "${theirs}".`);
+    }
+    for (const { key, label, options, initial } of Object.values(course.SETTINGS)) {
+      merge(key, `"${label}"`, (value) => Object.entries(options).find(([one]) => one === value)?.[1], initial);
+    }
+    merge(routes.KEY, 'Your route', (value) => routes.parse(value)?.title);
+    const route = routes.parse(writes[routes.KEY] ?? null) ?? routes.followed();
+    if (!place.isAhead(items[place.KEY] ?? '', route?.pages)) delete writes[place.KEY];
   }
 
   /** @param {File} file */
   async function importWork(file) {
     const items = await itemsOf(file);
-    const writes = items.flatMap(writesFor);
-    writeAll(writes);
-    dispatchEvent(new StorageEvent('storage')); // this page hears only of other pages' changes
-    const files = items.filter(([key]) => key.startsWith('course-answer/')).length;
-    const replaced = writes.length > items.length ? ' Code that was replaced is under "Versions" in its editor.' : '';
-    return `Imported your progress and ${files} ${files === 1 ? 'file' : 'files'} of code.${replaced}`;
+    /** @type {Plan} */
+    const plan = { writes: { ...items }, news: [] };
+    for (const key of LISTS) {
+      plan.writes[key] = JSON.stringify([...new Set([...progress.listed(key), ...JSON.parse(items[key] ?? '[]')])]);
+    }
+    mergeAnswers(items, plan);
+    mergeChoices(items, plan);
+    const continuation = () => place.next(routes.followed()?.pages);
+    const before = continuation();
+    stored.write(plan.writes);
+    stored.announce();
+    const after = continuation();
+    if (after && after.href !== before?.href) plan.news.push(`"Continue" now leads to "${after.title}".`);
+    return plan.news.join(' ');
   }
 
   /** @type {(action: () => string | Promise<string>, output?: Element) => Promise<void>} */
@@ -98,7 +141,7 @@
       output.textContent = await action();
     } catch (error) {
       const { name, message } = /** @type {Error} */ (error);
-      const cause = name === 'SecurityError' ? 'This browser blocks storage for this site.' : message;
+      const cause = STORAGE_ERRORS[name] ?? message;
       output.textContent = `${cause} Nothing was changed.`;
     }
   }

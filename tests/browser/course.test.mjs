@@ -226,7 +226,7 @@ test('an export opens in another browser, whose own progress and code are kept',
   const [download] = await Promise.all([first.waitForEvent('download'), first.getByText('Export my work').click()]);
   const second = await front(context, { [ANSWER]: '// mine', 'course-done': '["b.html"]' });
   const withBom = `\uFEFF${readFileSync(await download.path(), 'utf8').replaceAll('\n', '\r\n')}`;
-  assert.match(await imported(second, withBom), /^Imported .* 1 file of code\. .*Versions/);
+  assert.match(await imported(second, withBom), /^Imported .* 1 answer\. .*Versions/);
   const stored = await storage(second);
   assert.deepEqual([stored[ANSWER], stored['course-done']], ['// <b>é</b>', '["b.html","a.html"]']);
   assert.equal(await second.getByLabel('Language of the course').inputValue(), 'python');
@@ -235,8 +235,27 @@ test('an export opens in another browser, whose own progress and code are kept',
   await second.locator('.start a').click();
   await second.locator('lab-exercise').scrollIntoViewIfNeeded();
   await second.getByRole('button', { name: 'Versions' }).click();
-  await second.getByRole('button', { name: 'Restore queue.ts' }).click();
+  await second.getByRole('button', { name: 'Restore: before an import' }).click();
   assert.equal((await storage(second))[ANSWER], '// mine');
+});
+
+test('following a route keeps a place that is on it', async (context) => {
+  const place = 'consensus/02-raft-overview.html#summary';
+  const page = await front(context, { 'course-last-page': place });
+  await page.goto(`${site.root}routes.html`);
+  await page.locator('#consensus-only ~ .route').getByRole('link', { name: 'Follow this route' }).click();
+  await page.waitForURL(site.root + place);
+  assert.equal((await storage(page))['course-last-page'], place);
+});
+
+test('a shared link opens the fold around its playground', TIMEOUT, async (context) => {
+  const page = await front(context, { 'course-way': 'machine' });
+  const links = readFileSync('web/tests/released/links-7242259.txt', 'utf8');
+  await page.goto(site.root + links.match(/.*#play=cut-cable&.*/)[0]);
+  const frame = page.locator('lab-playground[name="cut-cable"] .pg-frame');
+  await frame.waitFor({ state: 'attached', timeout: 0 });
+  assert.equal(await frame.isVisible(), true);
+  await page.waitForFunction((one) => Math.abs(one.getBoundingClientRect().top) < 400, await frame.elementHandle());
 });
 
 test('a malformed or oversized import changes nothing', async (context) => {

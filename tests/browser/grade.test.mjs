@@ -8,10 +8,11 @@ import { test } from 'node:test';
 import { openEditor } from './editor.mjs';
 import { openSite, tabOf } from './site.mjs';
 
+const TIMEOUT = { timeout: 900_000 };
 // Only Python 3.14 and later leave this annotation unevaluated.
 const NEEDS_NEW_PYTHON = '\ndef oldest() -> Optional[Task]: ...\n\nclass Queue(';
 
-test('an export that passed in the page is not failed by grade', { timeout: 900_000 }, async (context) => {
+test('an export that passed in the page is not failed by grade, even after Reset', TIMEOUT, async (context) => {
   const site = await openSite();
   const folder = mkdtempSync(`${tmpdir()}/handed-in-`);
   context.after(() => site.close().then(() => rmSync(folder, { recursive: true })));
@@ -20,6 +21,7 @@ test('an export that passed in the page is not failed by grade', { timeout: 900_
     const editor = await openEditor(site, tabOf(page), 'hand-out', 'python');
     const code = editor.solution['queue.py'].replace('\nclass Queue(', beginning);
     assert.match(await editor.check({ 'queue.py': code }), /^Passed/);
+    if (student === 'ann') await page.locator(editor.host).getByRole('button', { name: 'Reset' }).click();
     await page.goto(site.root);
     const [download] = await Promise.all([page.waitForEvent('download'), page.getByText('Export my work').click()]);
     await download.saveAs(`${folder}/${student}/${download.suggestedFilename()}`);

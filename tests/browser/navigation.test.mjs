@@ -26,6 +26,37 @@ test('the next-chapter link leads on from the first page, and the left arrow key
   assert.deepEqual(trouble(page), []);
 });
 
+test('the arrow and its key finish a page that was read to its end, and no other', async () => {
+  const page = await book.page({ size: [1600, 900] }); // a narrower window has its arrows below the text
+  const done = () => page.evaluate(() => [...progress.listed('course-done')]);
+  const turns = [() => page.locator('a.next:visible').click(), () => page.keyboard.press('ArrowRight')];
+  for (const turn of turns) {
+    for (const isRead of [false, true]) {
+      await visit(page, `/fundamentals/02-message-passing.html${isRead ? '#next' : ''}`);
+      await page.evaluate(() => localStorage.removeItem('course-done'));
+      await turn();
+      await page.waitForURL(/03-queue-pattern/);
+      assert.deepEqual(await done(), isRead ? ['fundamentals/02-message-passing.html'] : []);
+    }
+  }
+});
+
+test('after Back, the menus and the boxes show what is in effect', async () => {
+  const page = await book.page();
+  const menu = page.getByLabel('Language of the course');
+  for (const url of ['/', '/fundamentals/02-message-passing.html']) {
+    await visit(page, url);
+    await menu.selectOption('python');
+    await visit(page, '/fundamentals/03-queue-pattern.html');
+    await menu.selectOption('typescript');
+    await page.evaluate((name) => localStorage.setItem('course-done', JSON.stringify([name])), url.slice(1));
+    await page.goBack();
+    await settled(page);
+    assert.equal(await menu.inputValue(), 'typescript');
+    assert.ok(await page.getByLabel(url === '/' ? /^ TypeScript/ : 'I have finished this page').isChecked());
+  }
+});
+
 test('the sidebar leads to a chapter and marks the one that is open', async () => {
   const page = await book.page();
   await visit(page, '/');
@@ -80,6 +111,17 @@ test('a search hit opens its fold, and no other', async () => {
   await page.locator('mark', { hasText: 'canary' }).first().waitFor();
   assert.equal(await page.locator('main > details[open]:not(.way)').count(), 1);
   assert.equal(await page.locator('.choice[open]').count(), 0);
+});
+
+test('a search hit far below its heading opens in view', async () => {
+  const page = await book.page({ size: [1280, 800] });
+  for (const section of ['the-old-leader-knows-nothing', 'a-leader-needs-votes']) {
+    await page.goto('about:blank');
+    await visit(page, `/data-store/05-leader-election.html?highlight=split%20brain#${section}`);
+    const marks = page.locator('main mark:visible');
+    const tops = await marks.evaluateAll((all) => all.map((one) => one.getBoundingClientRect().top));
+    assert.ok(tops.some((top) => top >= 0 && top < 800), section);
+  }
 });
 
 test('the front page offers the languages, and the choice lasts', async () => {

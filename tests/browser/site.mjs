@@ -1,10 +1,11 @@
-// The book under a sub-path of `python3 -m http.server`, and one way to drive both browsers.
+// The book under a sub-path of `python3 -m http.server`, and one way to drive all three browsers.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import path from 'node:path';
 
 import { BOOK, openAt } from './book.mjs';
 import { openFirefox } from './firefox.mjs';
+import { openWebKit } from './webkit.mjs';
 
 /** A Chromium page with the methods of firefox.mjs. Like those, they wait until the test times out. */
 export const tabOf = (page) => ({
@@ -22,7 +23,10 @@ export async function openSite() {
   return {
     root: `${origin}/${path.basename(BOOK)}/`,
     chromium,
-    openTab: async (browser) => (browser === 'Firefox' ? openFirefox('about:blank') : tabOf(await chromium.page())),
+    async openTab(browser) {
+      if (browser === 'WebKit') return openWebKit();
+      return browser === 'Firefox' ? openFirefox('about:blank') : tabOf(await chromium.page());
+    },
     close: () => chromium.close(),
   };
 }

@@ -9,7 +9,7 @@ import { serve } from './server.mjs';
 import { tabOf } from './site.mjs';
 
 const TIMEOUT = { timeout: 600_000 };
-const UPDATED = 'The course was updated. Reload; your work is saved.';
+const UPDATED = 'The course was updated. Reload the page to continue.';
 const CHAPTER = '/fundamentals/01-what-is-ds.html';
 const read = (name) => readFileSync(BOOK + name, 'utf8');
 

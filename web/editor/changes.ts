@@ -1,6 +1,5 @@
-// Edits that do not come from typing: a paste, and a file's new text from another tab, a reset or a backup.
-import { isolateHistory } from "@codemirror/commands";
-import type { Text } from "@codemirror/state";
+// Edits that do not come from typing: a paste, and a file's new text from another editor.
+import { type Text, Transaction } from "@codemirror/state";
 import { EditorView } from "@codemirror/view";
 
 /** The same column of the nearest line that has the same text, or else of the line with the same number. */
@@ -12,7 +11,7 @@ function samePlace(before: Text, after: Text, position: number): number {
   return Math.min(line.from + position - from, line.to);
 }
 
-/** Changes only the range that differs, so that the cursor and the scroll position stay. */
+/** Changes only the range that differs, so that the cursor and the scroll position stay. Undo skips this change. */
 export function replaceText(view: EditorView, text: string): void {
   const { doc, selection } = view.state;
   const replacement = view.state.toText(text); // with normalized line ends
@@ -25,7 +24,7 @@ export function replaceText(view: EditorView, text: string): void {
   view.dispatch({
     changes: { from, to, insert: after.slice(from, end) },
     selection: from < head && head < to ? { anchor: samePlace(doc, replacement, head) } : undefined,
-    annotations: isolateHistory.of("full"),
+    annotations: [Transaction.remote.of(true), Transaction.addToHistory.of(false)],
   });
 }
 

@@ -10,6 +10,9 @@ import type { Workspace } from "./workspace.ts";
 
 type State = "idle" | "busy" | "passed" | "failed";
 
+const OUTDATED = "You have edited your code since this run started.";
+const OUTDATED_PASS = "An earlier version of your code passed. Press Check to test this one.";
+
 /** `src/PAGE.md, "Section"` becomes a link with the page's title. */
 function linkToPage(reference: string): Node {
   const [, page, section] = reference.match(/^src\/(.+?)\.md(?:, "(.+)")?/) ?? [];
@@ -77,6 +80,7 @@ function printed(prints: Event[], recording: Recording | undefined): string {
 export class Report {
   /** The only part that a screen reader announces: once when work starts, and once with the result. */
   readonly #status = element("p", { role: "status" });
+  readonly #outdated = element("div", { className: "ex-outdated" });
   readonly #progress = element("div", { className: "ex-progress" });
   readonly #bar = element("progress", { ariaLabel: "Progress", hidden: true });
   readonly #warning = element("div", { className: "ex-warning", ariaLive: "polite" });
@@ -91,9 +95,12 @@ export class Report {
     this.#printed,
   );
   readonly element = element("div", { className: "ex-report" });
+  #state: State = "idle";
+  #text = "";
+  #isOutdated = false;
 
   constructor(run: HTMLElement) {
-    this.element.append(this.#status, this.#progress, this.#bar, this.#warning);
+    this.element.append(this.#status, this.#outdated, this.#progress, this.#bar, this.#warning);
     this.element.append(this.#failures, run, this.#output, this.#explanation, this.#afterExplanation);
   }
 
@@ -111,9 +118,8 @@ export class Report {
   }
 
   setStatus(state: State, text: string, fraction?: number): void {
-    this.element.dataset.state = state;
-    const announced = state === "busy" ? "Checking…" : text;
-    if (this.#status.textContent !== announced) this.#status.textContent = announced;
+    [this.#state, this.#text] = [state, text];
+    this.#showState();
     this.#progress.textContent = state === "busy" ? text : "";
     this.#bar.hidden = state !== "busy";
     this.#bar.value = fraction ?? 0;
@@ -125,9 +131,18 @@ export class Report {
     this.setStatus("failed", `Not passed yet. ${headline}`);
   }
 
-  /** A pass says nothing about code that was edited afterwards. */
-  withdrawPass(): void {
-    if (this.element.dataset.state === "passed") this.clear();
+  /** Whether the editor's code differs from the code that the results, or those still to come, are about. */
+  setOutdated(isOutdated: boolean): void {
+    this.#isOutdated = isOutdated;
+    this.#showState();
+  }
+
+  #showState(): void {
+    const isOldPass = this.#isOutdated && this.#state === "passed";
+    this.element.dataset.state = isOldPass ? "idle" : this.#state;
+    const announced = isOldPass ? OUTDATED_PASS : this.#state === "busy" ? "Checking…" : this.#text;
+    if (this.#status.textContent !== announced) this.#status.textContent = announced;
+    this.#outdated.textContent = this.#isOutdated && !isOldPass ? OUTDATED : "";
   }
 
   /** Shows one failure, after any good news. `below` has its buttons and its picture. */

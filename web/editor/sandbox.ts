@@ -37,9 +37,11 @@ function readLink(names: string[], menu: HTMLSelectElement, field: HTMLInputElem
 
 export async function openSandbox(host: HTMLElement): Promise<void> {
   const names: string[] = await (await fetchAsset("workloads.json")).json();
-  const menu = element("select", {}, ...names.map((name) => new Option(name, name, false, name === "custom")));
+  const options = names.map((name) => new Option(name, name, false, name === "custom"));
+  const menu = element("select", { autocomplete: "off" }, ...options);
   const field = element("input", {
     placeholder: "nodes=3 faults=crash,pause",
+    autocomplete: "off",
     spellcheck: false,
     autocapitalize: "off",
   });

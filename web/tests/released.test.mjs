@@ -1,5 +1,6 @@
-// What readers saved or shared with earlier releases. The files in released/ have a key or a link for everything that a
-// release offered, and never change. tests/browser/released.test.mjs opens their progress.
+// What readers saved or shared with earlier releases. The files in released/ never change. Those of 8610f87 have C++
+// answers and backups, and the others a key or a link for everything that a release offered. In tests/browser,
+// released.test.mjs and storage.test.mjs open them.
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
@@ -18,8 +19,8 @@ test('every saved file of code still has its editor', () => {
       .flatMap(({ steps }) => Object.keys(steps[0].starter))
       .map((file) => `course-answer/${name}/${file}`),
   );
-  const { items } = JSON.parse(read('export-7242259.json'));
-  const saved = Object.keys({ ...JSON.parse(read('storage-d52a408.json')), ...items });
+  const exported = ['7242259', '8610f87'].map((release) => JSON.parse(read(`export-${release}.json`)).items);
+  const saved = [JSON.parse(read('storage-d52a408.json')), ...exported].flatMap(Object.keys);
   assert.deepEqual(saved.filter((key) => key.startsWith('course-answer/') && !keys.includes(key)), []);
 });
 

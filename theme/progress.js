@@ -106,15 +106,17 @@ const progress = (() => {
   const canFinish = () => marks.some(({ name }) => name === page);
 
   /**
-   * The link under "Next" finishes a page. So do the arrow and its key, except for a reader who has not got that far.
+   * The link under "Next" and the arrow below it finish a page. So does the arrow key, once the reader is that far.
    * @param {Element} next
    */
   function finishOnLeaving(next) {
-    const turnPage = () => next.getBoundingClientRect().top < innerHeight && finish();
-    document.querySelector('#next ~ p a')?.addEventListener('click', finish);
-    for (const arrow of document.querySelectorAll('nav a.next')) arrow.addEventListener('click', turnPage);
+    for (const at of ['#next ~ p a', '.nav-wrapper a.next']) {
+      document.querySelector(at)?.addEventListener('click', finish);
+    }
     // mdBook, whose listener is on the document, prevents the default when it turns the page.
-    addEventListener('keydown', ({ key, defaultPrevented }) => key === 'ArrowRight' && defaultPrevented && turnPage());
+    addEventListener('keydown', ({ key, defaultPrevented }) => {
+      if (key === 'ArrowRight' && defaultPrevented && next.getBoundingClientRect().top < innerHeight) finish();
+    });
   }
 
   if (opened) {

@@ -26,18 +26,20 @@ test('the next-chapter link leads on from the first page, and the left arrow key
   assert.deepEqual(trouble(page), []);
 });
 
-test('the arrow and its key finish a page that was read to its end, and no other', async () => {
-  const page = await book.page({ size: [1600, 900] }); // a narrower window has its arrows below the text
-  const done = () => page.evaluate(() => [...progress.listed('course-done')]);
-  const turns = [() => page.locator('a.next:visible').click(), () => page.keyboard.press('ArrowRight')];
-  for (const turn of turns) {
-    for (const isRead of [false, true]) {
-      await visit(page, `/fundamentals/02-message-passing.html${isRead ? '#next' : ''}`);
-      await page.evaluate(() => localStorage.removeItem('course-done'));
-      await turn();
-      await page.waitForURL(/03-queue-pattern/);
-      assert.deepEqual(await done(), isRead ? ['fundamentals/02-message-passing.html'] : []);
-    }
+test('the arrow finishes a page, and so does its key at the end of the page', async () => {
+  const page = await book.page();
+  const name = 'fundamentals/02-message-passing.html';
+  const pressKey = () => page.keyboard.press('ArrowRight');
+  for (const [section, turn, done] of [
+    ['', pressKey, []],
+    ['#next', pressKey, [name]],
+    ['', () => page.locator('a.next:visible').click(), [name]],
+  ]) {
+    await visit(page, `/${name}${section}`);
+    await page.evaluate(() => localStorage.removeItem('course-done'));
+    await turn();
+    await page.waitForURL(/03-queue-pattern/);
+    assert.deepEqual(await page.evaluate(() => [...progress.listed('course-done')]), done);
   }
 });
 

@@ -284,10 +284,15 @@ class NodeMemory {
   int fresh_steps_ = 0;
 };
 
-std::vector<Facts> facts_of(const Trace& trace) {
-  const Topic topic = topic_of(trace.run);
+std::map<std::string, std::string> roles_by_node(const Trace& trace) {
   std::map<std::string, std::string> roles;
   for (const std::string& role : trace.roles) roles.emplace(node_name(roles.size() + 1), role);
+  return roles;
+}
+
+std::vector<Facts> facts_of(const Trace& trace) {
+  const Topic topic = topic_of(trace.run);
+  std::map<std::string, std::string> roles = roles_by_node(trace);
   std::vector<Facts> all;
   std::map<std::string, Words> known;  // by node
   for (const Step& step : trace.steps) {
@@ -490,6 +495,46 @@ void find_suspect(const Trace& trace, std::vector<Facts>& all) {
   all[worst.second].relevance = of_blamed;
 }
 
+/// For each other node of the same role whose final reply differs: the values that only one has.
+std::map<std::string, Words> disagreements_with(const workload::Operation& read,
+                                                const Trace& trace) {
+  std::map<std::string, std::string> roles = roles_by_node(trace);
+  Words own;
+  collect(read.reply, own);
+  std::map<std::string, Words> differences;
+  for (const workload::Operation& other : trace.run.history.operations) {
+    if (!other.is_final || !other.returned || other.request != read.request) continue;
+    if (other.node == read.node || roles[other.node] != roles[read.node]) continue;
+    Words theirs;
+    collect(other.reply, theirs);
+    if (theirs == own) continue;
+    Words& differing = differences[other.node];
+    std::ranges::set_symmetric_difference(own, theirs, std::inserter(differing, differing.end()));
+  }
+  return differences;
+}
+
+/// Where final reads disagree, a node has usually ignored a message, which looks like routine. This
+/// finds the last such message, and prefers one that has a value in dispute.
+void find_ignored(const Trace& trace, std::vector<Facts>& all) {
+  for (const std::size_t cited : trace.run.violations.front().operations) {
+    const workload::Operation& read = trace.run.history.operations[cited];
+    if (!read.is_final || !read.returned) continue;
+    const std::map<std::string, Words> disputed = disagreements_with(read, trace);
+    std::optional<std::pair<bool, std::size_t>> best;
+    for (std::size_t i = 0; i < all.size() && trace.steps[i].at < *read.returned; ++i) {
+      const Step& step = trace.steps[i];
+      if (step.kind != Step::Kind::message || step.node != read.node) continue;
+      if (!step.changes.empty() || !disputed.contains(step.from)) continue;
+      best = std::max(best, {{overlap(all[i].taken, disputed.at(step.from)), i}});
+    }
+    if (!best) continue;
+    Facts& facts = all[best->second];
+    facts.cause.is_ignored = facts.is_suspect = true;
+    facts.relevance = of_blamed;
+  }
+}
+
 }  // namespace
 
 std::vector<Cause> causes_of(const Trace& trace, std::size_t limit) {
@@ -500,6 +545,8 @@ std::vector<Cause> causes_of(const Trace& trace, std::size_t limit) {
   if (trace.is_of_programs) {
     suspect_neighbors(trace.steps, all);
     keep_call_chains(trace.steps, all);
+  } else {
+    find_ignored(trace, all);
   }
   spread(trace.steps, all);
   weigh_interest(trace.steps, all);

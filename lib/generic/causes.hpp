@@ -1,5 +1,5 @@
 // Which steps of a run led to its violation. The protocol is unknown, so this is an estimate from
-// what each step received, changed and sent. It only chooses what is shown, and labels nothing.
+// what each step received, changed and sent. It only chooses what is shown, and blames nothing.
 #pragma once
 
 #include <cstddef>
@@ -16,6 +16,7 @@ struct Cause {
   bool is_disturbed = false;  // a fault affected it directly
   /// Steps that received the same message just before and did nothing yet, as in a quorum.
   std::vector<std::size_t> echoes = {};
+  bool is_ignored = false;  // its message changed nothing, and its node disagrees with the sender
 };
 
 /// At most `limit`, the most important first. Unrelated and routine steps are left out.

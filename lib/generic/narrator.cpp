@@ -17,6 +17,7 @@ namespace {
 using sim::rows_of;
 
 constexpr std::size_t columns = sim::event_columns;
+constexpr const char* unchanged = "changed nothing on its disk or in its view";
 
 std::string time_text(core::Instant at) {
   std::string time = sim::timed(at, "").text;
@@ -111,6 +112,7 @@ class Wording {
     std::string text;
     for (const Detail& detail : details) {
       text = subject + input_of(cause, detail) + effects_of(cause.step, detail);
+      if (cause.is_ignored) text += std::string("; ") + unchanged;
       if (fits_in(2, text)) break;
     }
     if (step.kind == Step::Kind::start) return text;
@@ -136,6 +138,7 @@ class Wording {
     std::string label = step.kind == Step::Kind::timer ? "timer " + step.body.text() : "";
     const auto add = [&](const std::string& fact) { label += (label.empty() ? "" : "; ") + fact; };
     if (step.has_stale_clock) add("its clock reading is from " + time_text(steps_[*step.pause].at));
+    if (cause.is_ignored) add(unchanged);
     const bool draws_save =
         !step.places.is_null() && std::ranges::any_of(step.actions, changes_disk);
     if (!step.changes.empty() && !draws_save) add("now " + change_text(step.changes.back()));
@@ -210,7 +213,9 @@ class Wording {
         text += (is_same_verb ? ", " : "; " + action.at(0).text() + "d ") + name;
         if (step.is_write_lost) text += " (lost in the crash)";
       }
-      if (is_output(action) && !step.arrivals.contains(i)) text += " (not received)";
+      if (is_output(action) && !step.arrivals.contains(i)) {
+        text += step.in_flight.contains(i) ? " (still in flight)" : " (not received)";
+      }
       previous = &action;
     }
     return step.remark.empty() ? text : text + " (" + step.remark + ")";

@@ -107,6 +107,7 @@ void add_outputs(const Trace& trace, std::size_t index, std::set<ActionId>& draw
       arrow.to = name;
       arrow.label = label_of(body_of(action));
       arrow.arrived = step.arrivals.contains(i) ? std::optional(step.arrivals.at(i)) : std::nullopt;
+      arrow.is_in_flight = step.in_flight.contains(i);
       drawn.insert({index, i});
     } else if (changes_disk(action) && !step.places.is_null()) {
       const bool is_save = action.at(0) == "save";

@@ -1,12 +1,14 @@
 #include "generic/steps.hpp"
 
 #include <algorithm>
+#include <array>
 #include <chrono>
 #include <deque>
 #include <ranges>
 #include <set>
 #include <tuple>
 
+#include "core/overloaded.hpp"
 #include "generic/saves.hpp"
 #include "sim/sentences.hpp"
 
@@ -70,6 +72,51 @@ Step::Kind kind_of(const Json& event) {
   return event == "timer" ? Step::Kind::timer : Step::Kind::start;
 }
 
+/// Tells a message that the end of the run cut off from one that may have been lost.
+class Losses {
+ public:
+  void note(core::Instant at, const sim::Action& action) {
+    const auto lose_for = [&](const auto& fault) { lose_until(anywhere, at + fault.lasts); };
+    std::visit(core::Overloaded{
+                   [&](const sim::Loss& fault) { lose_for(fault); },
+                   [&](const sim::Partition& fault) { lose_for(fault); },
+                   [&](const sim::OneWay& fault) { lose_for(fault); },
+                   [&](const sim::Bridge& fault) { lose_for(fault); },
+                   [&](const sim::DropMessage& drop) {
+                     lose_until(node_name(drop.from.value) + node_name(drop.to.value), forever);
+                   },
+                   [](const auto&) {},
+               },
+               action);
+  }
+  void note_down(const std::string& node) { until_[node] = forever; }
+  void note_start(const std::string& node, core::Instant at) {
+    if (until_.contains(node)) until_[node] = at;
+  }
+  /// The nodes that a heal leaves out stay cut off.
+  void note_heal(core::Instant at, bool is_for_all) {
+    until_[anywhere] = is_for_all ? std::min(until_[anywhere], at) : forever;
+  }
+
+  bool may_have_lost(const Step& sender, const std::string& to) const {
+    return std::ranges::any_of(
+        std::array<std::string, 4>{anywhere, sender.node, to, sender.node + to},
+        [&](const std::string& place) {
+          return until_.contains(place) && until_.at(place) > sender.at;
+        });
+  }
+
+ private:
+  static constexpr const char* anywhere = "";
+  static constexpr core::Instant forever = core::Instant::max();
+
+  void lose_until(const std::string& place, core::Instant end) {
+    until_[place] = std::max(until_[place], end);
+  }
+
+  std::map<std::string, core::Instant> until_;  // by node, or by link: "n1n2"
+};
+
 class Listener final : public Recorder {
  public:
   Listener(const workload::Workload& workload, Trace& trace)
@@ -98,6 +145,7 @@ class Listener final : public Recorder {
     Recorder::on_call(at, client, call);
     calls_[{client.value, call.request}] = {call.command.id,
                                             attempts_[{client.value, call.command.id}]++};
+    awaited_.emplace(client_name(client.value), call.command.id);
   }
   void on_answer(core::Instant at, sim::ClientId client,
                  const core::Answer<Protocol>& answer) override {
@@ -136,8 +184,10 @@ class Listener final : public Recorder {
                   const Protocol::Outcome& outcome) override {
     Recorder::on_outcome(at, client, outcome);
     const auto* completed = std::get_if<Completed>(&outcome);
-    if (completed == nullptr || completed->reply) return;
+    if (completed == nullptr) return;
     const std::string name = client_name(client.value);
+    awaited_.erase(RequestKey{name, completed->id});
+    if (completed->reply) return;
     steps_.push_back({.at = at,
                       .text = name + " got no reply, so the outcome is unknown",
                       .requests = {RequestKey{name, completed->id}}});
@@ -147,11 +197,13 @@ class Listener final : public Recorder {
     const std::string name = node_name(id.value);
     nodes_[name].crash = steps_.size();
     nodes_[name].pause.reset();
+    losses_.note_down(name);
     steps_.push_back({at, Step::Kind::fault, name, name + " crashed"});
     steps_.back().is_crash = true;
   }
   void on_fault(core::Instant at, const sim::Line& line) override {
     Recorder::on_fault(at, line);
+    losses_.note(at, line.action);
     if (std::holds_alternative<sim::Crash>(line.action)) return;  // noted when it takes effect
     // These take effect later, and then the message is marked as late or not received.
     const bool is_ahead = std::holds_alternative<sim::DropMessage>(line.action) ||
@@ -173,6 +225,7 @@ class Listener final : public Recorder {
   void on_heal(core::Instant at, std::span<const core::NodeId> nodes) override {
     const std::string reachable = ", but only for " + sim::node_list({nodes.begin(), nodes.end()});
     const bool are_all = nodes.size() == trace_.roles.size();
+    losses_.note_heal(at, are_all);
     steps_.push_back({.at = at, .text = "the faults ended" + (are_all ? "" : reachable)});
     for (const core::NodeId id : nodes) {
       std::optional<Pause>& pause = nodes_[node_name(id.value)].pause;
@@ -180,6 +233,21 @@ class Listener final : public Recorder {
       pause->step.until = std::min(*pause->step.until, at);
       pause->healed = at;
       if (pause->index) steps_[*pause->index].until = pause->step.until;
+    }
+  }
+
+  /// Call it when the run is over.
+  void mark_messages_in_flight() {
+    for (const auto& [message, origins] : sent_) {
+      const std::string& to = std::get<1>(message);
+      for (const auto [index, action] : origins) {
+        Step& step = steps_[index];
+        if (step.arrivals.contains(action) || losses_.may_have_lost(step, to)) continue;
+        const Json& output = step.actions[action];
+        if (output.at(0) == "send" || awaited_.contains({to, output.at(2).integer()})) {
+          step.in_flight.insert(action);
+        }
+      }
     }
   }
 
@@ -243,6 +311,7 @@ class Listener final : public Recorder {
       step.trigger = node.timers[step.body.text()];
     } else if (step.kind == Step::Kind::start) {
       step.trigger = node.crash;
+      losses_.note_start(step.node, step.at);
       if (node.crash) steps_[*node.crash].until = step.at;
       node.saved.clear();
       for (const std::string& key : input["saved"].keys()) node.saved[key] = input["saved"][key];
@@ -314,6 +383,8 @@ class Listener final : public Recorder {
   std::vector<Step>& steps_;
   std::map<Message, std::vector<ActionId>> sent_;
   std::map<std::string, Node> nodes_;
+  Losses losses_;
+  std::set<RequestKey> awaited_;  // the requests whose clients are still waiting
   std::map<std::pair<std::uint32_t, core::RequestId>, Call> calls_;            // by client
   std::map<std::pair<std::uint32_t, std::uint64_t>, std::uint32_t> attempts_;  // by client and ID
 };
@@ -385,6 +456,7 @@ std::optional<Trace> trace_of(const Subject& subject, const sim::Plan& plan) {
                        .tap = [&](const Exchange& one) { listener.on_exchange(one); }});
   if (!run || run->violations.empty()) return std::nullopt;
   trace.run = std::move(*run);
+  listener.mark_messages_in_flight();
   const core::Instant end = trace.run.violations.front().at;
   const auto later = std::ranges::find_if(trace.steps, [&](auto& step) { return step.at > end; });
   trace.steps.erase(later, trace.steps.end());

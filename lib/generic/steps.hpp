@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -37,6 +38,7 @@ struct Step {
   std::vector<Json> actions = {};
   Json places = {};                                    // of its actions, in the reader's code
   std::map<std::size_t, core::Instant> arrivals = {};  // of its messages, by index in `actions`
+  std::set<std::size_t> in_flight = {};  // its other messages that no fault can have lost
   /// Of its saved values, and then of its view. For a restart, compared with before the crash.
   std::vector<Change> changes = {};
   std::string log = {};  // these two only of programs

@@ -270,6 +270,7 @@ std::expected<Failure, std::string> find_and_shrink(const Program& program, cons
   if (failure.result.checker == invalid_plan) return std::unexpected(failure.result.what);
   if (!failure.result.violated() || plan.lines.size() < 2) return failure;
   if (has_died(failure.result) && !has_crashed(failure.result)) return failure;
+  if (std::ranges::count(program.budgets, failure.result.checker) > 0) return failure;
   ShrinkProgress progress(effort);
   std::uint64_t tried = 0;
   bool has_stopped = false;

@@ -20,9 +20,9 @@ RunResult first_violation(const Program& program, const Plan& plan,
                           core::Instant until = core::Instant::max(),
                           Transcript* transcript = nullptr);
 
-/// Runs `plan` to its first violation, if any, and shrinks it. Runs happen on `jobs` Workers with
-/// `max_seconds` of processor time each, so the core may crash or hang. `effort` multiplies the
-/// limits on shrinking. The error is a sentence about the plan.
+/// Runs `plan` to its first violation, if any, and shrinks it unless it breaks a budget. Runs
+/// happen on `jobs` Workers with `max_seconds` of processor time each, so the core may crash or
+/// hang. `effort` multiplies the limits on shrinking. The error is a sentence about the plan.
 std::expected<Failure, std::string> find_and_shrink(const Program& program, const Plan& plan,
                                                     std::uint32_t max_seconds,
                                                     std::uint32_t jobs = 0,

@@ -138,7 +138,8 @@ std::string arrow_json(const Arrow& arrow, std::size_t event, OutputId rejected)
                     {"place", wire::json_quoted(place_of(arrow, rejected))},
                     {"rejected", arrow.shows(rejected) ? "true" : "false"},
                     {"sent", time_json(arrow.sent)},
-                    {"arrived", time_json(arrow.arrived)}});
+                    {"arrived", time_json(arrow.arrived)},
+                    {"in_flight", arrow.is_in_flight ? "true" : "false"}});
 }
 
 /// The subject, the headings and the state, in aligned columns.

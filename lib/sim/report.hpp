@@ -23,6 +23,7 @@ struct Arrow {
   core::Instant sent = {};
   std::optional<core::Instant> arrived = sent;
   std::vector<Origin> origins = {};  // of the outputs that it shows
+  bool is_in_flight = false;         // it has not arrived only because the run ended
 
   bool shows(OutputId output) const {
     return output != OutputId{} && std::ranges::count(origins, output, &Origin::output) > 0;

@@ -110,12 +110,13 @@ void check_latency(const Settings& settings, const History& history, Violations&
 void check_messages(const Settings& settings, const History& history, Violations& found) {
   const std::uint64_t most = settings.number("max_messages_per_op");
   const std::uint64_t operations = history.operations.size();
-  // A run that has been shrunk to a few requests must not fail because of its heartbeats.
+  // A plan with only a few requests must not fail because of its heartbeats.
   const std::uint64_t counted = std::max<std::uint64_t>(operations, settings.number("requests"));
   if (most == 0 || !history.is_complete || history.messages <= most * counted) return;
   found.push_back({std::string(message_budget.name),
                    "the nodes sent " + std::to_string(history.messages) +
-                       " messages; the budget is " + std::to_string(most) + " for each of " +
+                       " messages; the budget is " + std::to_string(most * counted) +
+                       ", which is " + std::to_string(most) + " for each of " +
                        std::to_string(counted) + " requests",
                    history.end});
 }

@@ -23,7 +23,13 @@ namespace workload {
 struct Promise {
   std::string_view name;
   std::string_view sentence;
+  bool limits_total = false;  // then a run that breaks it is explained without being shrunk
 };
+
+/// A promise whose violation reports a total of the run, such as the number of its messages.
+constexpr Promise budget(std::string_view name, std::string_view sentence) {
+  return {name, sentence, true};
+}
 
 // A workload lists those of these that apply, and need not check them itself.
 inline constexpr Promise well_formed{
@@ -36,12 +42,12 @@ inline constexpr Promise progress{"progress", "Once the faults end, every client
 inline constexpr Promise served{"served", "Each kind of request succeeds at least once."};
 
 // These apply when their max_ setting is not 0, and are judged in runs without faults.
-inline constexpr Promise message_budget{"message-budget",
-                                        "The nodes exchange few messages per request."};
+inline constexpr Promise message_budget =
+    budget("message-budget", "The nodes exchange few messages per request.");
 inline constexpr Promise latency_budget{"latency-budget", "Every request takes effect quickly."};
 // This one is judged in every run.
-inline constexpr Promise storage_budget{"storage-budget",
-                                        "What a node stores does not grow with every request."};
+inline constexpr Promise storage_budget =
+    budget("storage-budget", "What a node stores does not grow with every request.");
 
 /// A field that the reply to a type of request must have. Without a kind, it may be any value.
 struct ReplyField {

@@ -6,7 +6,7 @@ import tempfile
 import unittest
 from pathlib import Path
 
-from support import ROOT, simulator
+from support import ROOT, first_violations, simulator
 
 HEAD = """sim-plan 1
 system custom
@@ -60,6 +60,35 @@ class Explanations(unittest.TestCase):
         labels = [one["label"] for one in report["messages"] if one["event"] == index and one["from"] == "n2"]
         self.assertEqual(labels, ["saves held with [7]", 'saves shelves.7 = "top"', "saves latest = {order=7}"])
         self.assertIn("; saved held, shelves, latest", report["events"][index]["text"])
+
+    def test_a_message_in_flight_differs_from_a_lost_one(self) -> None:
+        core = f"{ROOT}/tests/workloads/protocols/holds.py"
+        cut_off = json.loads(self.explain(f"{core} Fragile", ORDERS, "--events").splitlines()[0])
+        self.assertIn("sent heartbeat to Shop (still in flight)", " ".join(cut_off["explanation"].split()))
+        lost = json.loads(self.explain(f"{core} Store", [*ORDERS, (690, "loss{ppm=1000000 for=20ms}")],
+                                       "--events").splitlines()[0])
+        self.assertIn("sent hold{order=7} to Item store (not received)", " ".join(lost["explanation"].split()))
+        for told, is_in_flight in ((cut_off, True), (lost, False)):
+            self.assertEqual({one["in_flight"] for one in told["report"]["messages"] if one["arrived"] is None},
+                             {is_in_flight})
+
+    def explain_gossip(self, protocol: str, *words: str) -> tuple[str, str]:
+        """What the first failing seed breaks, and its explanation."""
+        core = f"exec python3 {ROOT}/tests/workloads/protocols/sets.py {protocol}"
+        [run] = first_violations("broadcast", core, "0..20", *words).values()
+        explained = simulator("broadcast", core, "replay", "--seed", str(run["seed"]), "--explain", *words)
+        return run["what"], explained.stdout
+
+    def test_a_budget_shows_the_total_of_the_original_run(self) -> None:
+        what, text = self.explain_gossip("Gossip", "--set", "faults=none", "--set", "max_messages_per_op=1")
+        self.assertRegex(what, r"the nodes sent \d+ messages")
+        self.assertIn(f"broken: message-budget: {what}", " ".join(text.split()))
+        self.assertNotIn("shrunk", text)
+
+    def test_final_reads_that_disagree_show_the_message_that_was_ignored(self) -> None:
+        _, text = self.explain_gossip("ComparesSizes")
+        lacking, value = re.findall(r"final read at (n\d) lacks (\d+)", text)[0]
+        self.assertRegex(text, rf"{lacking} got spread\{{values=\[{value}\]\}} from n\d; changed nothing")
 
     def unfenced_lock(self) -> str:
         fenced = (ROOT / "workloads/custom/lease-lock/fenced/node.py").read_text()

@@ -52,7 +52,7 @@ class Viewed {
 
   Json to_json(const Options& options) {
     Json promises = Json::array();
-    for (const auto& [name, sentence] : promises_for(options)) {
+    for (const auto& [name, sentence, limits_total] : promises_for(options)) {
       promises.push(
           Json::object({{"name", std::string(name)}, {"sentence", std::string(sentence)}}));
     }

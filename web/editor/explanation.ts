@@ -23,6 +23,8 @@ export interface Arrow {
   label: string;
   sent: number;
   arrived: number | null;
+  /** It has not arrived only because the run ended. */
+  in_flight: boolean;
   /** The line of the reader's code that made it, such as "node.py:12", or "". */
   place: string;
   /** A rule or a test rejects this very output. */

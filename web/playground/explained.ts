@@ -44,17 +44,20 @@ function labelAt(x: number, kind: string, ...content: (Node | string)[]): HTMLEl
 function drawArrows(copies: Arrow[], place: Place, isLast: boolean): Element[] {
   const [{ from, to, label, sent, arrived, rejected }] = copies;
   if (from === to) return [labelAt(place(from), rejected ? "saved pg-rejected" : "saved", ...photoIn(label), label)];
-  const shapes = copies.flatMap(({ to, arrived }) => {
+  const looksLost = (copy: Arrow) => copy.arrived === null && !copy.in_flight && !isLast;
+  const shapes = copies.flatMap((copy) => {
+    const { to, arrived } = copy;
     const direction = Math.sign(place(to) - place(from));
     const end = percent(place(to) - (arrived === null ? direction * 0.04 : 0));
-    const isLost = arrived === null && !isLast;
+    const isLost = looksLost(copy);
     const kinds = `pg-message${isLost ? " pg-lost" : ""}${rejected ? " pg-culprit" : ""}`;
     const tip = shape("path", { class: kinds, d: isLost ? CROSS : HEAD, transform: `scale(${direction} 1)` });
     const line = shape("line", { class: kinds, x1: percent(place(from)), x2: end, y1: 4, y2: 4 });
     return [line, shape("svg", { x: end, y: 4 }, tip)];
   });
   const delay = arrived !== null && arrived - sent > SLOW_US ? ` (takes ${seconds(arrived - sent)})` : "";
-  const fate = !isLast && copies.every((copy) => copy.arrived === null) ? " (not delivered)" : delay;
+  const progress = copies.every((copy) => copy.in_flight) ? " (still in flight)" : delay;
+  const fate = copies.every(looksLost) ? " (not delivered)" : progress;
   const places = [from, ...copies.map(({ to }) => to)].map(place);
   const middle = (Math.min(...places) + Math.max(...places)) / 2;
   const svg = shape("svg", { "data-tone": rejected ? "bad" : "accent" }, ...shapes);

@@ -317,7 +317,8 @@ Workload define() {
                    {"fresh", "No read returns a value that an acknowledged write had replaced."},
                    {"converges", "Without further faults, a replaced value is gone within 5 s."},
                    {"responsive", "Every request is served, except within 2 s of a fault."},
-                   {"cached", "Without faults, at most half of the reads reach the database."},
+                   budget("cached",
+                          "Without faults, at most half of the reads reach the database."),
                    {"no-stampede",
                     "The ranking is selected at most twice a second, plus twice per write or "
                     "fault."}},

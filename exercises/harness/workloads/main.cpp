@@ -143,7 +143,8 @@ int simulate(generic::Subject subject, const Prefix& prefix, child::Asked& asked
     return sim::exit_good;
   }
   sim::Program program = generic::program_of(subject, prefix.presets);
-  for (const auto& [name, sentence] : workload::promises_of(subject.workload, *settings)) {
+  for (const auto& [name, sentence, limits_total] :
+       workload::promises_of(subject.workload, *settings)) {
     if (program.promises.size() < asked.promises) {
       program.promises.push_back({name, sentence});
     } else {

@@ -79,6 +79,15 @@ class Indexed(Impatient):
         self.save("latest", {"order": order, "context": {"caller": {"client": "c1", "id": order}}})
 
 
+class Fragile(Store):
+    def after_hold(self, order: int) -> None:
+        self.send("n1", Heartbeat())
+        self.set_timer("break", 1)
+
+    def on_timer(self, name: str) -> None:
+        raise ValueError("the shelf is broken")
+
+
 class AllHeld(Problem):
     roles = ["shop", "item_store"]
 

@@ -111,6 +111,12 @@ class SendsOnce(Gossip):
         pass
 
 
+class ComparesSizes(Gossip):
+    def on_message(self, sender, message):
+        if len(message.values) > len(self.seen):
+            self.learn(message.values)
+
+
 class RepliesBeforeSaving(Gossip):
     def accept(self, value, caller, ok):
         self.reply(caller, ok)

@@ -126,7 +126,7 @@ int simulate(const std::vector<std::string>& arguments) {
   program.draw_plan = [&](std::uint64_t seed, const sim::Settings&) {
     return draw_plan(*options, seed);
   };
-  for (const auto& [name, sentence] : promises_for(*options)) {
+  for (const auto& [name, sentence, limits_total] : promises_for(*options)) {
     program.promises.push_back({name, sentence});
   }
   program.flags = command_of(words.ours);

@@ -64,7 +64,7 @@ Workload define() {
                     {"answered", "Every request gets a page or an error within a second."},
                     {"page-loads",
                      "A request gets a page, unless a fault comes within a second of it."},
-                    {"economical", "A run without faults uses at most 10 connections."}},
+                    budget("economical", "A run without faults uses at most 10 connections.")},
        .settings = {{"nodes", "2"},
                     {"faults", "pause@cache"},
                     {"calm", "1"},

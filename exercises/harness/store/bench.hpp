@@ -3,6 +3,7 @@
 #pragma once
 
 #include <algorithm>
+#include <cctype>
 #include <chrono>
 #include <cstdint>
 #include <map>
@@ -205,6 +206,8 @@ class Bench : public exercise::Fixture {
   std::vector<Letter>& inbox_of(std::uint32_t node) { return at(node).inbox; }
 
  private:
+  static constexpr std::size_t max_exchanged = 2'000;  // messages, at one moment
+
   struct Node : sim::ScriptedHost<AnyStore> {
     bool is_played = true;  // by the test, so it never runs
     bool is_cut = false;
@@ -281,12 +284,32 @@ class Bench : public exercise::Fixture {
   }
 
   void settle() {
-    while (sync_disks() || !letters_.empty()) {
+    std::map<std::string_view, std::size_t> counts;  // by type
+    std::size_t total = 0;
+    while (!is_endless_ && (sync_disks() || !letters_.empty())) {
       for (const Letter& letter : std::exchange(letters_, {})) {
+        if (total++ == max_exchanged) return fail_as_endless(counts);
+        ++counts[wire::name_of(letter.message)];
         deliver(letter);
         if (is_duplicating_) deliver(letter);
       }
     }
+  }
+
+  /// Names the types that make up the exchange, and not those that merely began it.
+  void fail_as_endless(const std::map<std::string_view, std::size_t>& counts) {
+    is_endless_ = true;
+    std::string types;
+    for (const auto& [type, count] : counts) {
+      if (count < max_exchanged / 20) continue;
+      types += types.empty() ? "" : " and ";
+      types += static_cast<char>(std::toupper(type.front())) + std::string(type.substr(1));
+    }
+    exercise::expect(false, "the nodes stop sending once they have nothing new to tell each other",
+                     "an endless exchange of " + types + " messages",
+                     "The test stopped it after " + std::to_string(max_exchanged) +
+                         " messages, during which no time passed. Each of your handlers returns, "
+                         "but a message leads to another one even if its receiver needs nothing.");
   }
 
   /// Returns whether any write became durable.
@@ -319,6 +342,7 @@ class Bench : public exercise::Fixture {
   std::uint64_t last_request_ = 0;
   std::map<std::uint64_t, std::pair<Result, sim::OutputId>> replies_;
   bool is_duplicating_ = false;
+  bool is_endless_ = false;  // then the test has failed, and no more messages arrive
 };
 
 }  // namespace store

@@ -97,6 +97,18 @@ class Step6 : public Positions {
     });
   }
 
+  /// `request` begins inside the node's snapshot, which ends at index 3.
+  void require_acknowledgment_of(const AppendEntries& request) {
+    install({1}, "abc", {1});
+    if (append(request) >= std::min<Index>(request.prev_log_index + request.entries.size(), 3))
+      return;
+    const auto rejections = take<Mismatch>(5);  // another design moves the leader past the snapshot
+    REQUIRE_OF_LAST(
+        !rejections.empty() && rejections.back().prev_log_index == 4,
+        "Entry 1 is in the snapshot, so it is committed and matches the leader's entry 1.\n"
+        "If the node rejects or ignores this request, the leader may repeat it forever.");
+  }
+
   /// Plays node 2 with `log` until it gets a snapshot. Term 0: it got none.
   InstallSnapshot snapshot_for(Log log) {
     for (int round = 0; round < 30; ++round) {
@@ -256,13 +268,11 @@ TEST_F(Step6, SurvivesALateRequestThatBeginsInsideTheSnapshot) {
 }
 
 TEST_F(Step6, AcceptsEntriesFromALeaderThatMissedItsReplies) {
-  install({1}, "abc", {1});
-  if (append({{1}, 1, {1}, entries("bcd"), 1}) >= 3U) return;
-  const auto rejections = take<Mismatch>(5);  // another design moves the leader past the snapshot
-  REQUIRE_OF_LAST(
-      !rejections.empty() && rejections.back().prev_log_index == 4,
-      "Entry 1 is in the snapshot, so it is committed and matches the leader's entry 1.\n"
-      "If the node rejects or ignores this request, the leader may repeat it forever.");
+  require_acknowledgment_of({{1}, 1, {1}, entries("bcd"), 1});
+}
+
+TEST_F(Step6, AcknowledgesARequestThatLiesInsideTheSnapshot) {
+  require_acknowledgment_of({{1}, 1, {1}, entries("b"), 1});
 }
 
 TEST_F(Step6, AnOldSnapshotUndoesNothing) {
@@ -447,6 +457,12 @@ TEST_F(Step7, TellsSessionsAndSequenceNumbersApart) {
   commit(0, {a, c, b, a, b, {"b", {{7}, 10}}, c});
   REQUIRE_APPLIED("acbb",
                   "Entries 4, 5 and 7 are retries. Entry 6 is new, although it skips numbers.");
+}
+
+TEST_F(Step7, ASessionMayBeginWithAnyNumber) {
+  const Write first{"a", {{7}, 5}};
+  commit(0, {first, first});
+  REQUIRE_APPLIED("a", "Entry 1 is the session's first write, although its number is 5.");
 }
 
 TEST_F(Step7, ANewLeaderRepeatsTheFirstResult) {

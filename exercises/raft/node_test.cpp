@@ -1,5 +1,5 @@
 // The scripted tests of each step, for a node in any language. Yours is node 1 of five.
-// limits_test.cpp continues each step's suite.
+// limits_test.cpp continues each step's suite, and pair_test.cpp runs two of your nodes.
 //
 // Messages list their fields in order, with terms in braces:
 //   RequestVote    {term}, last_log_index, {last_log_term}
@@ -344,21 +344,10 @@ TEST_F(Step3, ReplicatesCommandsAndRetriesLostOnes) {
 }
 
 TEST_F(Step3, BacksUpUntilTheLogsMatch) {
-  const Log old{entry(1, "a"), entry(1, "b"), entry(3, "c"), entry(3, "d")};
-  for (Index shared = 5; shared-- > 0;) {
-    for (const bool diverges : {false, true}) {
-      replace_node();
-      append({{4}, 0, {0}, old, 0});
-      Log writes = old;
-      writes.push_back(entry(elect().value, "e"));
-      write("e");
-      Log followers(old.begin(), old.begin() + static_cast<int>(shared));
-      if (diverges) followers.resize(6, entry(shared <= 2 ? 2 : 4, "x"));
-      require_catch_up(2, followers, writes,
-                       "A new leader knows nothing about node 2's log until node 2 replies.");
-      if (HasFailure()) return;
-    }
-  }
+  for_each_follower([&](const Log& log, const Log& writes) {
+    require_catch_up(2, log, writes,
+                     "A new leader knows nothing about node 2's log until node 2 replies.");
+  });
 }
 
 TEST_F(Step3, DoesNotResendAcknowledgedEntries) {

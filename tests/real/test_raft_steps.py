@@ -125,6 +125,13 @@ class ScriptedTests(RealTest):
         self.assertEqual(len(re.findall(r"OK \] CheckpointStep1\.", output)), 3, output)
         self.assertIn("FAILED  ] Step1.ALeaderKeepsSendingHeartbeats", output)
 
+    def test_a_wrong_conflict_index_is_named_even_if_it_crashes_the_leader(self):
+        past_the_log = ("min(index, self.last_log_index() + 1)", "self.last_log_index() + 1")
+        for edits in ([past_the_log], [past_the_log, (" < self.next_index[sender]:", ":")]):
+            status, output = self.run_edited(edits, "YourLeaderRepairsYourFollower")
+            self.assertNotEqual(status, 0, output)
+            self.assertIn("your follower rejects prev_log_index 4 with conflict_index 7", output)
+
     def test_a_duplicated_sentinel_is_reported_before_the_votes_that_it_denies(self):
         _, output = self.run_edited([("self.log = saved.log", "self.log += saved.log")])
         failed = re.findall(r"FAILED  \] \w+\.(\w+)", output)

@@ -57,6 +57,27 @@ class Positions : public Script {
     }
   }
 
+  /// Makes the core the leader, with stored_log() and one more command, for each log of a follower
+  /// that shares 0 to 4 of those entries, and then ends or conflicts.
+  void for_each_follower(const std::function<void(const Log& follower, const Log& writes)>& test) {
+    for (Index shared = 5; shared-- > 0;) {
+      for (const bool diverges : {false, true}) {
+        Log writes = stored_log();
+        summarize("a new node 1 with the log " + text_of(writes) + " leads, and gets a command",
+                  [&] {
+                    replace_node();
+                    append({{4}, 0, {0}, writes, 0});
+                    writes.push_back(entry(elect().value, "e"));
+                    write("e");
+                  });
+        Log follower(writes.begin(), writes.begin() + static_cast<int>(shared));
+        if (diverges) follower.resize(6, entry(shared <= 2 ? 2 : 4, "x"));
+        test(follower, writes);
+        if (HasFailure()) return;
+      }
+    }
+  }
+
   /// The core's next RequestVote shows where its log ends, and heartbeats probe the rest.
   void require_log(const Log& expected, const std::string& after) {
     const std::string wanted = "The log was " + text_of(stored_log()) + ". After " + after +

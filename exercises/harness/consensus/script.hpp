@@ -52,6 +52,17 @@ class Script : public testing::Test, public exercise::Fixture {
 
   std::uint32_t majority() const { return cluster_size / 2 + 1; }
 
+  Config config_of(std::uint32_t self) const {
+    Config config;
+    config.self = {self};
+    for (std::uint32_t id = 1; id <= cluster_size; ++id) config.members.push_back({{id}, "node"});
+    config.election_timeout_ms = static_cast<std::uint32_t>(election_ms);
+    config.heartbeat_ms = static_cast<std::uint32_t>(heartbeat_ms);
+    config.max_entries = max_entries;
+    config.keep_entries = snapshot_threshold;
+    return config;
+  }
+
   void SetUp() override { start(); }
 
   // For REQUIRE.
@@ -342,13 +353,6 @@ class Script : public testing::Test, public exercise::Fixture {
   }
 
   void start() {
-    Config config;
-    config.self = {1};
-    for (std::uint32_t id = 1; id <= cluster_size; ++id) config.members.push_back({{id}, "node"});
-    config.election_timeout_ms = static_cast<std::uint32_t>(election_ms);
-    config.heartbeat_ms = static_cast<std::uint32_t>(heartbeat_ms);
-    config.max_entries = max_entries;
-    config.keep_entries = snapshot_threshold;
     sent_.clear();
     writes_.clear();
     told_.clear();
@@ -357,7 +361,7 @@ class Script : public testing::Test, public exercise::Fixture {
     acknowledged_.clear();
     last_election_ = last_led_ = {};
     takeover_.reset();
-    step(host_.start(config, ++seed_));
+    step(host_.start(config_of(1), ++seed_));
   }
 
   void grant_pre_votes() {

@@ -71,7 +71,7 @@ TEST(JoinHistory, AnEmptyRoomStartsWithMessageOne) {
 }
 
 TEST(JoinHistory, TheConfigurationDecidesHowMuchANewClientGets) {
-  for (const Number shown : {1U, 6U, 7U, 8U}) {
+  for (const Number shown : {0U, 1U, 6U, 7U, 8U}) {
     const Number first = shown < 7 ? 8 - shown : 1;
     OneServer server(shown);
     server.summarize("a new server has 7 messages", [&] { post_as_ann(server, 7); });

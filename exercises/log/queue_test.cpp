@@ -31,6 +31,16 @@ TEST(Log, ARejectionWaitsForTheWriteThatCausedIt) {
       "undo. Hold a reply for earlier writes even if its own step wrote nothing.");
 }
 
+TEST(Log, AnEmptyLeaseWaitsForTheWriteThatEmptiedTheQueue) {
+  Broker broker;
+  broker.enqueue("owl.jpg");
+  broker.ask("Ann asks for a task", Lease{photos, "Ann", 1, 10'000, 0});
+  broker.expect(broker.ask("Bob asks for a task", Lease{photos, "Bob", 1, 10'000, 0}) == 0,
+                "no reply yet",
+                "Bob's empty reply reveals that the task is leased, which a crash can still undo.");
+  broker.expect_replies(broker.persist(), 2, "two replies", "Both replies waited for this write.");
+}
+
 TEST(Log, EveryKindOfChangeIsDurableBeforeItsReply) {
   Broker broker;
   std::vector<std::pair<std::string, Command>> requests;
@@ -201,6 +211,24 @@ TEST(Log, ALeaseThatHasEndedStaysEnded) {
   broker.crash();
   broker.ack_is_refused(late, Refusal::stale_lease,
                         "Ann was told that her lease had ended. An expiry is a change, so log it.");
+}
+
+TEST(Log, AWallClockThatWentBackLengthensNoWaitBeyondItsFullTime) {
+  constexpr std::string_view advice =
+      "After a restart, what remains of a lease, a delay or a backoff is at most its full length, "
+      "whatever the wall clock says.";
+  Broker broker;
+  const TaskIds ids = broker.enqueue_photos(2);
+  const auto leased = broker.gets_in_order("Ann", ids, {.max = 2});
+  broker.nack(leased[1]);
+  const TaskId delayed = broker.enqueue(NewTask{core::Bytes("owl.jpg"), 5'000}, "mail");
+  broker.set_wall_clock(-1h);
+  broker.crash();
+  broker.pass(5'000ms);
+  broker.gets("Bob", ids[1], advice);
+  broker.gets("Bob", delayed, advice, {.queue = "mail"});
+  broker.pass(5'000ms);
+  broker.ack_is_refused(leased[0], Refusal::stale_lease, advice);
 }
 
 TEST(Log, ANackAndItsBackoffSurviveACrash) {

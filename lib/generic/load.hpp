@@ -1,6 +1,8 @@
 // An open-loop load in one line of a plan. This sends photos 1 to 300, six a second:
 //
 //   {"type":"thumbnail","photo":1,"repeat":{"per_second":6,"times":300,"field":"photo"}}
+//
+// Without "field", all the requests are equal.
 #pragma once
 
 #include <cstdint>
@@ -16,7 +18,8 @@ namespace generic {
 class Load {
  public:
   static constexpr const char* usage =
-      R"(repeat needs "per_second" from 1 to 1000, "times" from 1 to 50000, and a numeric "field")";
+      R"(repeat needs "per_second" from 1 to 1000 and "times" from 1 to 50000, )"
+      R"(and its "field", if it has one, must name a number in the request)";
 
   static bool is_valid(const lab::Json& request) {
     const lab::Json& repeat = request["repeat"];
@@ -24,7 +27,7 @@ class Load {
       return repeat[name].integer() >= 1 && repeat[name].integer() <= most;
     };
     return is_within("per_second", 1'000) && is_within("times", 50'000) &&
-           request[repeat["field"].text()].is_integer();
+           (repeat["field"].is_null() || request[repeat["field"].text()].is_integer());
   }
 
   /// `request` must be valid.

@@ -12,4 +12,9 @@ Workload order_workload(Workload workload, const std::vector<std::string>& reade
 /// The index of the final read that `node` has served, if it has.
 std::optional<std::size_t> final_read(const History& history, const std::string& node);
 
+/// Reports the first read at `node` whose list `field` lacks an item that the node had listed
+/// before the read began. An item may be in a list several times.
+void check_stays_listed(const History& history, const std::string& node, const char* field,
+                        const char* promise, Violations& found);
+
 }  // namespace workload

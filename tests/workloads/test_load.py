@@ -1,5 +1,6 @@
 """Open-loop loads: a line of a plan that stands for many requests."""
 
+import re
 import tempfile
 import unittest
 
@@ -26,6 +27,10 @@ class Loads(unittest.TestCase):
     def test_the_field_counts_up_as_often_as_asked(self):
         shown = replay('{"per_second":2,"times":3,"field":"photo"}').stdout
         self.assertEqual([photo for photo in range(20) if f"thumbnail{{photo={photo}}}" in shown], [7, 8, 9])
+
+    def test_without_a_field_the_requests_are_equal(self):
+        shown = replay('{"per_second":2,"times":3}').stdout
+        self.assertEqual(re.findall(r" calls .*thumbnail\{photo=(\d+)", shown), ["7", "7", "7"])
 
     def test_a_load_without_a_rate_is_rejected(self):
         done = replay('{"times":3,"field":"photo"}')

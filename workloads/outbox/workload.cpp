@@ -51,6 +51,7 @@ Violations check(const Settings& settings, const History& history) {
   const auto shop = final_read(history, "n1");
   const auto printer = final_read(history, "n2");
   Violations found;
+  check_stays_listed(history, "n2", "photos", "printed", found);
   if (!shop || !printer) return found;
   std::set<Json> photos;
   for (const Operation& one : history.operations) {
@@ -87,7 +88,7 @@ Workload define() {
                     progress,
                     available,
                     {"recorded", "The shop lists every acknowledged order, and invents none."},
-                    {"printed", "Every order that the shop lists is printed in the end."},
+                    {"printed", "Every order is printed in the end, and a print stays listed."},
                     {"ordered", "No photo is printed unless the shop has an order for it."},
                     {"printed-once", "No photo is printed more often than it was ordered."}},
        .roles = {"shop", "printer"},

@@ -17,6 +17,7 @@ using std::chrono::seconds;
 constexpr std::int64_t render_ms = 100;
 constexpr std::int64_t usual_per_second = 6;
 constexpr seconds recovery_time{25};
+constexpr seconds time_to_adapt{2};  // to a surge
 
 struct Render {
   std::int64_t photo = 0;
@@ -141,7 +142,12 @@ class Checker {
     }
     // Only at the end, so that a storm is reported as the outage that it causes.
     if (history_.is_complete) check_budget();
-    for (const Interval& surge : surges_) check_surge(surge);
+    for (const Interval& surge : surges_) {
+      for (Instant from = surge.from + time_to_adapt; from + seconds(5) <= surge.to;
+           from += seconds(1)) {
+        check_surge(from);
+      }
+    }
     return found_;
   }
 
@@ -254,14 +260,13 @@ class Checker {
     }
   }
 
-  /// Judges five seconds of it, after two in which to adapt.
-  void check_surge(const Interval& surge) {
-    const Instant from = surge.from + seconds(2);
+  /// Judges five seconds of a surge.
+  void check_surge(Instant from) {
     const Instant at = from + seconds(5) + timeout_;
     const auto overlaps = [&](const Interval& one) {
       return one.from < at && from < one.to + recovery_time;
     };
-    if (surge.to < from + seconds(5) || std::ranges::any_of(outages_, overlaps)) return;
+    if (std::ranges::any_of(outages_, overlaps)) return;
     const auto all = during(from, seconds(5));
     const std::string of_all =
         " of the " + std::to_string(all.size()) + " requests in 5 s of a surge ";
@@ -301,8 +306,8 @@ Workload define() {
                    {"bounded-attempts", "A request is sent to the renderer at most 3 times."},
                    {"survives-loss", "While all else is well, one lost message fails no request."},
                    {"recovery", "From 25 s after any trouble, 9 of any 10 requests are served."},
-                   {"retry-budget",
-                    "Any 10 s have at most 20 retries, plus 1 for every 5 requests."},
+                   budget("retry-budget",
+                          "Any 10 s have at most 20 retries, plus 1 for every 5 requests."),
                    {"no-expired-work", "The renderer starts no job whose client has given up."},
                    {"fast-replies", "In a surge, 9 of 10 requests get some reply within 1 s."},
                    {"goodput", "In a surge, at least 8 requests a second are served."}},

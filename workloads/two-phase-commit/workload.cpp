@@ -82,6 +82,7 @@ Violations check(const Settings& settings, const History& history) {
   const auto credits = final_read(history, "n2");
   const auto stock = final_read(history, "n3");
   Violations found;
+  for (const char* at : {"n2", "n3"}) check_stays_listed(history, at, "committed", "atomic", found);
   for (std::size_t i = 0; credits && stock && i < history.operations.size(); ++i) {
     const Operation& order = history.operations[i];
     if (order.request.type() != "order") continue;
@@ -119,12 +120,14 @@ Json generate(const Draw& draw) {
 Workload define() {
   return order_workload(
       {.name = "two-phase-commit",
-       .promises = {well_formed,
-                    progress,
-                    {"fault-free", "Without faults, every order is served, and commits if it can."},
-                    {"atomic", "An order commits at both services or neither, as its reply says."},
-                    {"sold-once", "No credit and no frame goes to two committed orders."},
-                    {"resolved", "Once the faults end, no order stays prepared."}},
+       .promises =
+           {well_formed,
+            progress,
+            {"fault-free", "Without faults, every order is served, and commits if it can."},
+            {"atomic",
+             "An order commits for good at both services or at neither, as its reply says."},
+            {"sold-once", "No credit and no frame goes to two committed orders."},
+            {"resolved", "Once the faults end, no order stays prepared."}},
        .roles = {"shop", "credits", "stock"},
        .reply_fields = {{"order", "committed", Json::Kind::boolean},
                         {"read", "committed", Json::Kind::array},

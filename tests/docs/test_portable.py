@@ -133,7 +133,7 @@ class Portable(unittest.TestCase):
         systems = re.findall(r'(?m)^name = "(.*)"', "".join(map(Path.read_text, ROOT.glob("examples/*/system*.toml"))))
         open_ports = published_by(["up", "book", *systems]) | published_by(["prometheus"])
         for file in [*ROOT.glob("src/**/*.md"), *ROOT.glob("src/generated/*.txt")]:
-            if file.name not in ("prerequisites.md", "other-setups.md"):  # these describe the routes without a container
+            if file.name not in ("prerequisites.md", "other-setups.md"):  # these also describe other routes
                 with self.subTest(str(file.relative_to(ROOT))):
                     self.assertEqual(only_inside(file.read_text(), open_ports), [])
 

@@ -157,7 +157,8 @@ class Confinement(test_grade.Grading):
         self.assertRegex(refused.communicate()[1], "nothing was graded.*could read .*handed-in")
 
     def test_an_answer_cannot_print_its_results(self):
-        lines = '[       OK ] A.B (0 ms)\\n[  FAILED  ] A.C (0 ms)\\n{\\"system\\":\\"x\\",\\"seeds_that_broke\\":{\\"x\\":0}}'
+        lines = '[       OK ] A.B (0 ms)\\n[  FAILED  ] A.C (0 ms)\\n'
+        lines += '{\\"system\\":\\"x\\",\\"seeds_that_broke\\":{\\"x\\":0}}'
         prints = f'print("{lines}")\n'
         self.hand_in("exits", extended(CPP.starter(), "ballots.cpp", "#include <cstdio>\n#include <cstdlib>\n"
                                        f'static int early = (std::puts("{lines}"), std::exit(0), 0);\n'))

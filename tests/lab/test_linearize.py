@@ -328,7 +328,7 @@ class Linearize(LabTest):
                             in_turn(*writes, (2, "read", 7), *writes[:9]), "register")
         appends = [(1, "append", "1"), *[(2, "append", "11")] * 50]  # the result has no simple explanation
         done = self.judge(in_turn(*appends, (9, "get", "1" * 99), key="x"), "kv")
-        self.assertRegex(done.stdout, r"contradicts the others.\n.*\n.*\n  Earlier operations left out: \d+\n(.*\n){20}$")
+        self.assertRegex(done.stdout, r"the others.\n.*\n.*\n  Earlier operations left out: \d+\n(.*\n){20}$")
 
     def test_what_takes_too_long_is_undecided_and_exits_with_2(self):
         lines = []

@@ -112,7 +112,7 @@ def cause(errors: str) -> str:
     if host[1].startswith("could not run for "):  # see lib/child/process.cpp
         raise limits.NoVerdict(f"the answer {host[1].splitlines()[0]}")
     if host[1].startswith("was killed by a signal") and (said := re.findall(LAST_WORDS, errors[: host.start()])):
-        return said[-1].strip()[:400]
+        return str(said[-1]).strip()[:400]
     has_stack = re.search(STACK, errors[: host.start()])
     if thrown := exception_in(fatal_stack(errors)):
         return "\n  ".join([thrown, *(advice for sign, advice in ADVICE.items() if sign in thrown)])

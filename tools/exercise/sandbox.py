@@ -91,8 +91,8 @@ class Sandbox:
         variables = [f"TMPDIR={self.scratch}", "LAB_GRADED=1", *variables]
         if not self.launcher:
             return ["env", *(variable for variable in variables if "=" in variable)]
-        values = {"--read": [self.answers, self.course, *SYSTEM_FILES, *reads],
-                  "--write": [self.scratch, "/dev/null", *writes], "--env": variables}
+        values: dict[str, Iterable[Path | str]] = {"--read": [self.answers, self.course, *SYSTEM_FILES, *reads],
+                                                   "--write": [self.scratch, "/dev/null", *writes], "--env": variables}
         return [self.launcher, *options,
                 *(word for option in values for value in values[option] for word in (option, str(value))), "--"]
 
@@ -117,7 +117,7 @@ class Sandbox:
         self.answers.mkdir()
         own.touch()
         marker.touch()
-        words = self.for_compiler([self.python, *below(prefixes_of(self.python), "lib*", "pyvenv.cfg")])
+        words = self.for_compiler([Path(self.python), *below(prefixes_of(self.python), "lib*", "pyvenv.cfg")])
         done = subprocess.run([*words, self.python, "-I", "-c", PROBE, own, marker, *private],
                               capture_output=True, text=True, errors="replace", check=False)
         readable = done.stdout.splitlines()

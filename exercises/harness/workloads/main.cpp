@@ -5,8 +5,9 @@
 //   PROGRAM --workload NAME core             the linked protocol as a process (lib/node/README.md)
 //
 // `--mine NAME`, `--stage NAME`, `--suspect LINE` and `--set NAME=VALUE` may precede the command.
-// So may `--problem COMMAND`, a process that has the Problem instead of --core, or `--given COMMAND`,
-// which also runs the nodes that it has a class for. ../answer_options.hpp has two more flags.
+// So may `--problem COMMAND`, a process that has the Problem instead of --core, or
+// `--given COMMAND`, which also runs the nodes that it has a class for.
+// ../answer_options.hpp has two more flags.
 #include <algorithm>
 #include <cstdio>
 #include <cstdlib>

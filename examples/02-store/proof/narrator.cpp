@@ -261,7 +261,7 @@ std::vector<sim::Moment> Narrator::moments(const sim::Evidence& evidence) const 
   for (Event& event : events) {
     const bool is_rejected = sim::shows(event.arrows, evidence.rejected);
     if (event.needs_receipt && !is_rejected) {
-      event.sentence += event.arrows.front().arrived ? " (received)" : " (not received)";
+      event.sentence += event.arrows.front().arrived ? " (received)" : " (not yet received)";
     }
     if (!key.empty() && !event.key.empty() && event.key != key) continue;
     Event* same = nullptr;

@@ -91,7 +91,7 @@ TEST_F(RaftNarrator, TellsWhichAcknowledgmentsWereReceived) {
   const std::string text = events(finding_of(Rule::commit_rule, ""));
   const std::string sentence = " acknowledged up to index 1 to node 1 in term 1 ";
   EXPECT_TRUE(text.contains("node 2" + sentence + "(received)\n")) << text;
-  EXPECT_TRUE(text.contains("nodes 3 and 4" + sentence + "(not received)\n")) << text;
+  EXPECT_TRUE(text.contains("nodes 3 and 4" + sentence + "(not yet received)\n")) << text;
 }
 
 TEST_F(RaftNarrator, KeepsAnEarlyInstallationAndDrawsItsSnapshotAsOneCell) {

@@ -398,7 +398,7 @@ std::vector<Narrator::Event> Narrator::events_with_receipts() const {
     if (index == 0 ? received_votes_.contains(key) : received >= index) {
       event.sentence += " (received)";
     } else if (index == 0 || received == 0) {
-      event.sentence += " (not received)";
+      event.sentence += " (not yet received)";
     } else {
       event.sentence += " (received up to " + std::to_string(received) + ")";
     }

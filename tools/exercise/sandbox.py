@@ -98,16 +98,14 @@ class Sandbox:
 
     def for_answer(self, program: str, variables: Sequence[str], writes: Iterable[Path | str] = ()) -> list[str]:
         """The words before an interpreter or a compiled answer."""
-        if program == self.node:
-            reads = [*below(SYSTEM, "lib*"), ROOT / "node_modules"]
-        else:
-            reads = below(prefixes_of(program if program == self.python else self.compiler), "lib*", "pyvenv.cfg")
+        reads = installation_of(program if program in (self.python, self.node) else self.compiler)
+        reads += [ROOT / "node_modules"] if program == self.node else []
         writes = [*self.answers.glob("*/__pycache__"), *writes]
         return ["env", "-C", str(self.scratch), *self.confining([program, *FOR_SANITIZERS, *reads], writes, variables)]
 
     def for_compiler(self, reads: Iterable[Path] = (), writes: Iterable[Path] = ()) -> list[str]:
         """The words before the compiler, or before any other tool that reads what it wrote."""
-        installed = below(prefixes_of(self.compiler), "bin", "include", "lib*", "*-linux-*")
+        installed = installation_of(self.compiler, "bin", "include", "libexec", "*-linux-gnu")
         variables = ["PATH", "CCACHE_DISABLE=1", f"LAB_ROOT={ROOT}", f"LAB_COPIES={self.course}"]
         return self.confining([*installed, *reads], writes, variables, "--spawn")
 
@@ -117,7 +115,7 @@ class Sandbox:
         self.answers.mkdir()
         own.touch()
         marker.touch()
-        words = self.for_compiler([Path(self.python), *below(prefixes_of(self.python), "lib*", "pyvenv.cfg")])
+        words = self.for_compiler([Path(self.python), *installation_of(self.python), *installation_of(self.node)])
         done = subprocess.run([*words, self.python, "-I", "-c", PROBE, own, marker, *private],
                               capture_output=True, text=True, errors="replace", check=False)
         readable = done.stdout.splitlines()
@@ -133,10 +131,8 @@ def cannot_confine(why: str) -> Broken:
                   "     On a disposable machine that holds nothing else, you can add --unconfined.")
 
 
-def prefixes_of(program: str) -> list[Path]:
-    """Where it and the system's libraries are installed. A virtual environment's Python is a link to another."""
-    return [*SYSTEM, *(path.parents[1] for path in (Path(program), Path(program).resolve()) if program)]
-
-
-def below(prefixes: Iterable[Path], *patterns: str) -> list[Path]:
+def installation_of(program: str, *more: str) -> list[Path]:
+    """Its libraries and the system's, and `more` beside them. A virtual environment's Python is a link to another."""
+    prefixes = [*SYSTEM, *(path.parents[1] for path in (Path(program), Path(program).resolve()) if program)]
+    patterns = ["lib", "lib64", "pyvenv.cfg", *more]
     return sorted({path for prefix in prefixes for pattern in patterns for path in prefix.glob(pattern)})

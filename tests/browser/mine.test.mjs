@@ -111,13 +111,13 @@ for (const [row, [result, afterKill, { also, poison, partition } = {}]] of Objec
   }
 }
 
-/** Starts a solution in Python, in which `handler` returns without a reply. Returns the lab and the page. */
-async function upWithSilent(context, row, handler) {
+/** Starts a solution in Python, whose `handler` returns without a reply if `when`. Returns the lab and the page. */
+async function upWithSilent(context, row, handler, when = 'True') {
   const { system, files } = solutions.python[row];
   const declaration = new RegExp(`^( +)def ${handler}\\(.*:\\n`, 'm');
   const [file] = Object.entries(files).find(([name, text]) => !name.includes('support') && declaration.test(text));
   const lab = await openLab(context);
-  const silent = { ...files, [file]: files[file].replace(declaration, '$&$1    return\n') };
+  const silent = { ...files, [file]: files[file].replace(declaration, `$&$1    if ${when}: return\n`) };
   return { lab, ...(await lab.upMine(system, row.split(' ')[0], silent)) };
 }
 
@@ -144,10 +144,12 @@ if (isChosen('store')) {
 
 if (isChosen('queue')) {
   test('a queue that never lists its dead letters is running, also without workers', async (context) => {
-    const { lab, page } = await upWithSilent(context, 'log', 'on_list_dead');
+    const { lab, page } = await upWithSilent(context, 'log', 'on_request', 'isinstance(command, q.ListDead)');
     await banner(page, '3 workers are taking');
     await press(page, 'Add a poison photo');
     await banner(page, '1 task is a dead letter');
+    await page.waitForEvent('requestfailed', (request) => request.url().includes('/dead'));
+    await page.waitForResponse('**/state');
     assert.match(await page.locator('#status').innerText(), /The broker is running/);
     await shot(page, 'mine-silent-queue');
     await lab.run('./lab down');
@@ -186,7 +188,8 @@ if (isChosen('chat')) {
 
 if (isChosen('consensus')) {
   test('a Raft that never answers a write responds, and a frozen node has one description', async (context) => {
-    const { lab, page } = await upWithSilent(context, 'raft 5', 'on_client_request');
+    const lab = await openLab(context);
+    const { page } = await lab.upMine('consensus', 'raft', solutions.python['raft 3'].files); // it never commits
     await banner(page, /5 of 5 nodes respond, and node-\d is leading/);
     await press(page, 'Write');
     await page.locator('#result').getByText(/may or may not have been made/).waitFor();

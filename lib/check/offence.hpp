@@ -23,9 +23,9 @@ class OffenceSearch {
     for (const Operation<M>& operation : history) {
       if (operation.returned) matter_.push_back(steps_.size());
       steps_.push_back(space_.add(operation));
+      candidates_.push_back(steps_.back());
     }
     std::ranges::stable_sort(matter_, {}, [&](std::uint64_t i) { return *steps_[i].returned; });
-    candidates_ = steps_;
   }
 
   /// Finds the first answer that no order explains, and returns whether that was decided within

@@ -88,11 +88,11 @@ class Log {
     for (std::size_t i = 0; i < merged.ids.size(); ++i) {
       if (merged.ids[i].empty()) merged.ids[i] = theirs.ids[i];
       if (theirs.ids[i].empty() || theirs.ids[i] == merged.ids[i]) continue;
-      const std::string cause = "either node " + std::to_string(nodes_[i].value) +
-                                " has lost its log, or two clusters are mixed up";
       const std::string folder = std::filesystem::absolute(path_).parent_path();
-      print_line("Ignoring node " + std::to_string(peer.value) + ": " + cause +
-                 ". This node's data is in " + folder + ".\n" + if_mixed_up);
+      print_line("Ignoring node " + std::to_string(peer.value) + ": either node " +
+                 std::to_string(nodes_[i].value) +
+                 " has lost its log, or two clusters are mixed up. This node's data is in " +
+                 folder + ".\n" + if_mixed_up);
       return false;
     }
     if (merged.ids != ids_.ids) append(ids_record, wire::encode(merged));

@@ -170,7 +170,7 @@ class RawSocket {
   }
 
   bool receive() {
-    std::array<char, 64 << 10> buffer;
+    std::array<char, 64 << 10> buffer{};
     const auto count = ::recv(descriptor_, buffer.data(), buffer.size(), 0);
     if (count > 0) waiting_.append(buffer.data(), static_cast<std::size_t>(count));
     return count > 0 || (count < 0 && errno == EINTR);  // libFuzzer's timer interrupts it

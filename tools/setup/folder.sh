@@ -18,7 +18,7 @@ find_in_sources() { # find_in_sources TEST... ACTION: find, in the course's own 
 # Git for Windows and some zip programs write a symbolic link as a file that contains the link's target.
 flattened_links() {
   local file
-  find ./examples ./exercises -type f -size -100c -exec grep -lx '\.\./[A-Za-z0-9_./-]*' {} + 2>/dev/null |
+  find ./examples ./exercises -type f -size -100c -exec grep -Elx '[A-Za-z0-9_.-]+/[A-Za-z0-9_./-]+' {} + 2>/dev/null |
     while IFS= read -r file; do [ ! -e "${file%/*}/$(cat "$file")" ] || echo "$file"; done
 }
 

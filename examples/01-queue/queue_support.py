@@ -241,7 +241,7 @@ class Broker:
 
     config: Config
     incarnation: int  # counts the broker's starts
-    _host: "_Adapter"
+    __host: "_Adapter"
 
     def on_enqueue(self, command: Enqueue) -> Result:
         return Refused("bad_request")
@@ -283,29 +283,29 @@ class Broker:
         result: Result = getattr(self, handler)(command)
         if not isinstance(result, Result):
             raise TypeError(f"{handler} must return a result such as Done() or Leased(...), but returned {result!r}")
-        self._host.returned = (result, handler)
+        self.__host.returned = (result, handler)
         return result
 
     def reply(self, caller: Caller, result: Result) -> None:
         """Each request gets one reply, now or later. It is dropped if the client has disconnected."""
-        self._host.reply_to(caller, result)
+        self.__host.reply_to(caller, result)
 
     def write(self, number: int, records: list[Change]) -> None:
         """Appends the records to the log, all or none. `number` is one more than that of the previous write."""
-        self._host.write(number, [self._host.encode(record) for record in records])
-        self._host.count(records)
+        self.__host.write(number, [self.__host.encode(record) for record in records])
+        self.__host.count(records)
 
     def now(self) -> float:
         """The monotonic clock. It never jumps, but means nothing to another process or after a restart."""
-        return self._host.mono / MS
+        return self.__host.mono / MS
 
     def wall_clock(self) -> float:
         """The time of day, since 1970. It may jump in either direction."""
-        return self._host.wall / MS
+        return self.__host.wall / MS
 
     def random(self, low: int, high: int) -> int:
         """Includes both ends. It depends only on the seed, so a simulation can be replayed."""
-        return self._host.random.randint(low, high)
+        return self.__host.random.randint(low, high)
 
 
 # ---- The line protocol. A core that needs all of it, such as timers, extends Core instead of Broker. ----
@@ -321,8 +321,8 @@ class Core:
         self.incarnation = "0"  # counts the starts of the broker
         self.mono = 0  # the monotonic clock, which is meaningless after a restart
         self.wall = 0  # the wall clock, which may jump
-        self._ready: dict[str, list[Json]] = {}
-        self._output_places: dict[str, list[str]] = {}  # only in a run that is being explained
+        self.__ready: dict[str, list[Json]] = {}
+        self.__places: dict[str, list[str]] = {}  # only in a run that is being explained
         self.__keys = _Keys(self)
 
     def step(self, event: Json) -> None:
@@ -344,9 +344,11 @@ class Core:
         """What the dashboard shows."""
         return []
 
-    def reply(self, request: Json, result: Json) -> None:
+    def reply(self, request: Json, result: Json, place: str | None = None) -> None:
+        """`place` is the FILE:LINE that an explanation names, by default the caller's."""
         result = self.__keys.on_reply(Caller(request["session"], request["request"]), result)
-        self.__emit("replies", {"session": request["session"], "request": request["request"], "result": result})
+        reply = {"session": request["session"], "request": request["request"], "result": result}
+        self.__emit("replies", reply, place)
 
     def write(self, seq: int, records: list[Json]) -> None:
         """Appends records to the log, atomically. `seq` is one more than that of the previous write.
@@ -365,21 +367,21 @@ class Core:
         write = {"lane": "control", "seq": str(seq), "kind": "log", "covers": "0"}
         self.__emit("writes", {**write, "records": [*records, *self.__keys.on_write(seq, records)]})
 
-    def __emit(self, name: str, item: Json) -> None:
-        self._ready[name].append(item)
-        if self._output_places:
-            self._output_places[name].append(_caller())
+    def __emit(self, name: str, item: Json, place: str | None = None) -> None:
+        self.__ready[name].append(item)
+        if self.__places:
+            self.__places[name].append(_caller() if place is None else place)
 
     def answer(self, line: Json) -> Json:
         """Maps one parsed input line to its answer, without any I/O."""
         self.mono, self.wall = int(line["now"]["mono"]), int(line["now"]["wall"])
-        self._ready = {"replies": [], "writes": [], "loads": [], "messages": [], "pushes": [], "closes": []}
+        self.__ready = {"replies": [], "writes": [], "loads": [], "messages": [], "pushes": [], "closes": []}
         if line["input"]["type"] == "start":
             self.incarnation = line["input"]["incarnation"]
             _check_readable(line["input"]["recovered"])
-        answer: Json = {"ready": self._ready}
+        answer: Json = {"ready": self.__ready}
         if "locate" in line:
-            self._output_places = answer["places"] = {"replies": [], "writes": []}
+            self.__places = answer["places"] = {"replies": [], "writes": []}
         self.__keys.step(line["input"])
         if (timeout := self.next_timeout()) is not None:
             answer["next_timeout"] = str(timeout)
@@ -617,7 +619,7 @@ class _Adapter(Core):
 
     def start(self, recovered: Json) -> None:
         self.broker = self.broker_class.__new__(self.broker_class)  # so that its __init__ can use all of Broker
-        self.broker._host, self.broker.incarnation = self, int(self.incarnation)
+        vars(self.broker).update(_Broker__host=self, incarnation=int(self.incarnation))
         self.broker.config = _decode(Config, self.config)
         self.broker_class.__init__(self.broker)
         records = [_decode(_KINDS[one["type"]], one) for write in recovered["log"] for one in write["records"]]
@@ -633,9 +635,8 @@ class _Adapter(Core):
 
     def reply_to(self, caller: Caller, result: Result) -> None:
         if caller not in self.gone:
-            self.reply(vars(caller), self.encode(result))
-            if self._output_places and self.returned and self.returned[0] is result:
-                self._output_places["replies"][-1] = self.line_of(self.returned[1])
+            place = self.line_of(self.returned[1]) if self.returned and self.returned[0] is result else None
+            self.reply(vars(caller), self.encode(result), place)
         self.waiting.discard(caller)
         self.gone.discard(caller)
 

@@ -168,13 +168,13 @@ class Node:
         self.request_timeout_ms: int = config["request_timeout_ms"]
         self.now_ms = 0.0  # on a monotonic clock
         self.starts = 0  # how often this node has started
-        self._members: list[Json] = config["members"]
-        self._ready: Json = {}
+        self.__members: list[Json] = config["members"]
+        self.__ready: Json = {}
         self.__places: dict[str, list[str]] | None = None  # only in a run that is being explained
-        self._timer_us: int | None = None
-        self._last_number = 0
-        self._last_write = 0
-        self._unsynced: deque[tuple[int, Callable[[], None]]] = deque()
+        self.__timer_us: int | None = None
+        self.__last_number = 0
+        self.__last_write = 0
+        self.__unsynced: deque[tuple[int, Callable[[], None]]] = deque()
 
     def on_start(self, log: list[Record]) -> None:
         """`log` has every durable record, the oldest first."""
@@ -190,14 +190,14 @@ class Node:
 
     def persist(self, record: Record, then: Callable[[], None]) -> None:
         """Appends the record to the log, and calls `then` once it is durable."""
-        self._last_write += 1
-        write = {"lane": "control", "seq": str(self._last_write), "kind": "log", "covers": "0"}
+        self.__last_write += 1
+        write = {"lane": "control", "seq": str(self.__last_write), "kind": "log", "covers": "0"}
         self.__emit("writes", write | {"records": [_encode(record)]})
-        self._unsynced.append((self._last_write, then))
+        self.__unsynced.append((self.__last_write, then))
 
     def connect(self) -> None:
         """Call it in on_start, before sending to other nodes."""
-        self._ready["peers"] = [member for member in self._members if member["id"] != self.id]
+        self.__ready["peers"] = [member for member in self.__members if member["id"] != self.id]
 
     def send(self, to: int, message: Message) -> None:
         """A message to this node arrives at once. Any other may be lost, delayed or duplicated."""
@@ -213,47 +213,47 @@ class Node:
 
     def set_timer(self, ms: float) -> None:
         """Calls on_timeout() once, after `ms` milliseconds. Replaces the previous timer."""
-        self._timer_us = round((self.now_ms + ms) * 1000)
+        self.__timer_us = round((self.now_ms + ms) * 1000)
 
     def next_number(self) -> int:
         """A number that this node has never used, even before a restart."""
-        self._last_number += 1
-        return self.starts * 2**32 + self._last_number
+        self.__last_number += 1
+        return self.starts * 2**32 + self.__last_number
 
     # ---- The line protocol ------------------------------------------------------------------------
 
     def __emit(self, name: str, item: Json) -> None:
-        self._ready[name].append(item)
+        self.__ready[name].append(item)
         if self.__places is not None:
             self.__places.setdefault(name, []).append(_caller())
 
     def step(self, line: Json) -> Json:
         """Maps one parsed input line to its answer. It does no I/O, so any host can call it."""
         self.now_ms = int(line["now"]["mono"]) / 1000
-        self._ready = {"writes": [], "loads": [], "messages": [], "replies": [], "pushes": [], "closes": []}
-        answer: Json = {"ready": self._ready}
+        self.__ready = {"writes": [], "loads": [], "messages": [], "replies": [], "pushes": [], "closes": []}
+        answer: Json = {"ready": self.__ready}
         if "locate" in line:
             self.__places = answer["places"] = {}
         event = line["input"]
         match event["type"]:
             case "start":
                 disk = event["recovered"]
-                self.starts, self._last_write = int(event["incarnation"]), int(disk["last_control"])
+                self.starts, self.__last_write = int(event["incarnation"]), int(disk["last_control"])
                 records = [*disk["snapshot"], *(record for write in disk["log"] for record in write["records"])]
                 self.on_start([_decode(record) for record in records if record["type"] in ("entry", "promise")])
             case "request":
-                self._request(event["command"], {"session": event["session"], "request": event["request"]})
+                self.__request(event["command"], {"session": event["session"], "request": event["request"]})
             case "receive":
                 self.on_message(event["from"], _decode(event["message"]))
             case "persisted":
-                while self._unsynced and self._unsynced[0][0] <= int(event["seq"]):
-                    self._unsynced.popleft()[1]()
+                while self.__unsynced and self.__unsynced[0][0] <= int(event["seq"]):
+                    self.__unsynced.popleft()[1]()
             case "timeout":
-                self._timer_us = None
+                self.__timer_us = None
                 self.on_timeout()
-        return answer | ({} if self._timer_us is None else {"next_timeout": str(self._timer_us)})
+        return answer | ({} if self.__timer_us is None else {"next_timeout": str(self.__timer_us)})
 
-    def _request(self, command: Json, address: Json) -> None:
+    def __request(self, command: Json, address: Json) -> None:
         request = Request(command["key"], command["level"], _version(command["at_least"]), address)
         match command["type"]:
             case "put":

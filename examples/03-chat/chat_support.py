@@ -168,11 +168,11 @@ class Node:
         self.incarnation = 0  # counts this node's starts
         self.now_ms = 0  # a monotonic clock
         self.unix_time = 0
-        self._ready: Json = {}
+        self.__ready: Json = {}
         self.__places: dict[str, list[str]] | None = None  # only in a run that is being explained
-        self._timer_ms: int | None = None
-        self._last_write = self._last_durable = 0
-        self._waiting: deque[tuple[int, Callable[[], None]]] = deque()
+        self.__timer_ms: int | None = None
+        self.__last_write = self.__last_durable = 0
+        self.__waiting: deque[tuple[int, Callable[[], None]]] = deque()
 
     def on_start(self, saved: list[Message]) -> None:
         """Runs first after every start, with the messages on disk."""
@@ -214,17 +214,17 @@ class Node:
         self.__emit("messages", {"to": node, "lane": "control", "message": _encode(message)})
 
     def set_timer(self, delay_ms: int) -> None:
-        self._timer_ms = self.now_ms + delay_ms
+        self.__timer_ms = self.now_ms + delay_ms
 
     def save(self, message: Message) -> None:
         """Starts appending a message to the disk. A crash can still lose it."""
-        self._last_write += 1
-        write = {"lane": "control", "seq": str(self._last_write), "kind": "log", "covers": "0"}
+        self.__last_write += 1
+        write = {"lane": "control", "seq": str(self.__last_write), "kind": "log", "covers": "0"}
         self.__emit("writes", {**write, "records": [_encode(message)]})
 
     def when_durable(self, action: Callable[[], None]) -> None:
         """Runs `action` once everything saved so far is durable. Actions run in order."""
-        self._waiting.append((self._last_write, action))
+        self.__waiting.append((self.__last_write, action))
 
     def page(self, messages: list[Message], read: Read) -> Page:
         """The part of a room's messages that `read` requests."""
@@ -234,23 +234,23 @@ class Node:
     # ---- The line protocol --------------------------------------------------------------------
 
     def __emit(self, name: str, item: Json) -> None:
-        self._ready[name].append(item)
+        self.__ready[name].append(item)
         if self.__places is not None:
             self.__places.setdefault(name, []).append(_caller())
 
     def step(self, line: Json) -> Json:
         """Maps one parsed input line to its answer. It does no I/O, so any host can call it."""
         self.now_ms, self.unix_time = int(line["now"]["mono"]) // 1000, int(line["now"]["wall"]) // 1_000_000
-        self._ready = {"writes": [], "loads": [], "messages": [], "replies": [], "pushes": [], "closes": []}
-        answer: Json = {"ready": self._ready}
+        self.__ready = {"writes": [], "loads": [], "messages": [], "replies": [], "pushes": [], "closes": []}
+        answer: Json = {"ready": self.__ready}
         if "locate" in line:
             self.__places = answer["places"] = {}
         event = line["input"]
         match event["type"]:
             case "start":
-                self._ready["peers"] = [] if self.config.id == self.config.broker else line["config"]["members"][:1]
+                self.__ready["peers"] = [] if self.config.id == self.config.broker else line["config"]["members"][:1]
                 self.incarnation = int(event["incarnation"])
-                self._last_write = self._last_durable = int(event["recovered"]["last_control"])
+                self.__last_write = self.__last_durable = int(event["recovered"]["last_control"])
                 self.on_start(_recover(event["recovered"]))
             case "request":
                 handler = getattr(self, f"on_{event['command']['type']}")
@@ -262,13 +262,13 @@ class Node:
             case "receive":
                 self.on_peer(event["from"], _decode(event["message"]))
             case "persisted":
-                self._last_durable = int(event["seq"])
+                self.__last_durable = int(event["seq"])
             case "timeout":
-                self._timer_ms = None
+                self.__timer_ms = None
                 self.on_timeout()
-        while self._waiting and self._waiting[0][0] <= self._last_durable:
-            self._waiting.popleft()[1]()
-        return answer | ({} if self._timer_ms is None else {"next_timeout": str(self._timer_ms * 1000)})
+        while self.__waiting and self.__waiting[0][0] <= self.__last_durable:
+            self.__waiting.popleft()[1]()
+        return answer | ({} if self.__timer_ms is None else {"next_timeout": str(self.__timer_ms * 1000)})
 
 
 def _caller() -> str:

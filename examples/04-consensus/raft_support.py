@@ -112,19 +112,19 @@ class Server(ABC):
         self.majority = len(config["members"]) // 2 + 1
         self.election_timeout_ms: int = config["election_timeout_ms"]
         self.heartbeat_ms: int = config["heartbeat_ms"]
-        self._config = config
-        self._random = random.Random(seed)
-        self._store = _KeyValueStore(config["machine"])
-        self._now_us = 0
-        self._timer_us: int | None = None
+        self.__config = config
+        self.__random = random.Random(seed)
+        self.__store = _KeyValueStore(config["machine"])
+        self.__now_us = 0
+        self.__timer_us: int | None = None
         self.__last_client = 0
-        self._clients: dict[int, tuple[int, Json]] = {}  # deadline and request, oldest first
-        self._saved_log: list[Entry] = []
-        self._records: list[Json] = []  # saved in this step
-        self._output: list[tuple[str, Json, str]] = []  # sent in this step: its list in `ready`, the item, its place
-        self._held: deque[tuple[int, str, Json, str]] = deque()  # output, and the write that it waits for
-        self._last_write = 0
-        self._last_durable = 0
+        self.__clients: dict[int, tuple[int, Json]] = {}  # deadline and request, oldest first
+        self.__saved_log: list[Entry] = []
+        self.__records: list[Json] = []  # saved in this step
+        self.__output: list[tuple[str, Json, str]] = []  # sent in this step: its list in `ready`, the item, its place
+        self.__held: deque[tuple[int, str, Json, str]] = deque()  # output, and the write that it waits for
+        self.__last_write = 0
+        self.__last_durable = 0
         self.__places: dict[str, list[str]] = {}  # only in a run that is being explained
         self.__last_save = ""  # its place
         self.__disk = Disk(config["max_message_bytes"])
@@ -154,41 +154,41 @@ class Server(ABC):
 
     def now_ms(self) -> int:
         """This node's monotonic clock. Only differences mean something, and not across a restart."""
-        return self._now_us // 1000
+        return self.__now_us // 1000
 
     def set_timer(self, ms: float) -> None:
         """Calls on_timeout() once, after `ms` milliseconds. Replaces the previous timer."""
-        self._timer_us = self._now_us + int(ms * 1000)
+        self.__timer_us = self.__now_us + int(ms * 1000)
 
     def random_between(self, low: int, high: int) -> int:
         """Includes both ends. It depends only on the seed, so a simulation can be replayed."""
-        return self._random.randint(low, high)
+        return self.__random.randint(low, high)
 
     def send(self, to: int, message: Message | InstallSnapshot) -> None:
         """The message may be lost, delayed, duplicated or reordered."""
         if isinstance(message, InstallSnapshot):
-            self.__send(to, *self.__transfers.send(to, message, self._now_us))
+            self.__send(to, *self.__transfers.send(to, message, self.__now_us))
         else:
             self.__send(to, _encode(message))
 
     def batch(self, log: list[Entry], first: int) -> list[Entry]:
         """The entries from index `first` on that fit in one message."""
-        entries = log[first : first + self._config["max_entries"]]
+        entries = log[first : first + self.__config["max_entries"]]
         size = 0
         for count, entry in enumerate(entries):
             size += len(entry.command.payload.get("operation", {}).get("value", ""))
-            if count > 0 and size > self._config["max_message_bytes"]:
+            if count > 0 and size > self.__config["max_message_bytes"]:
                 return entries[:count]
         return entries
 
     def apply(self, command: Command) -> None:
         """Runs a committed command on the state machine, and replies if its client waits at this node."""
         operation = command.payload.get("operation")
-        answer = self._store.write(operation) if operation else None
-        if command.client in self._clients:
-            _, request = self._clients.pop(command.client)
-            answer = answer or self._store.read(request["command"]["query"]["key"])
-            self._reply(request, type="executed", answer=answer)
+        answer = self.__store.write(operation) if operation else None
+        if command.client in self.__clients:
+            _, request = self.__clients.pop(command.client)
+            answer = answer or self.__store.read(request["command"]["query"]["key"])
+            self.__reply(request, type="executed", answer=answer)
 
     def save_term_and_vote(self, term: int, voted_for: int | None) -> None:
         self.__disk.vote = {"type": "term_and_vote", "current_term": str(term), "voted_for": voted_for or 0}
@@ -201,11 +201,11 @@ class Server(ABC):
         if (position := first - self.__disk.snapshot.last_index) < 1:
             raise ValueError(f"save_log() got index {first}, which is in the snapshot. Is it a position?")
         same = 0  # these are not written again, because a whole log may not fit in one write
-        for old, new in zip(self._saved_log[position:], entries, strict=False):
+        for old, new in zip(self.__saved_log[position:], entries, strict=False):
             if old is not new and (old.term, old.command.payload) != (new.term, new.command.payload):
                 break
             same += 1
-        self._saved_log[position:] = entries
+        self.__saved_log[position:] = entries
         changed = _encode_entries(entries[same:])
         self.__save({"type": "log_from", "first": str(first + same), "entries": changed})
 
@@ -214,15 +214,15 @@ class Server(ABC):
     def __send(self, to: int, *messages: Json) -> None:
         for message in messages:
             item = {"to": to, "lane": "control", "message": message}
-            self._output.append(("messages", item, _caller() if self.__places else ""))
+            self.__output.append(("messages", item, _caller() if self.__places else ""))
 
     def __save(self, record: Json) -> None:
-        self._records.append(record)
+        self.__records.append(record)
         self.__last_save = _caller() if self.__places else ""  # a step makes one write, so its last save counts
 
     def step(self, line: Json) -> Json:
         """Maps one parsed input line to its answer. It does no I/O, so any host can call it."""
-        self._now_us = int(line["now"]["mono"])
+        self.__now_us = int(line["now"]["mono"])
         ready: Json = {"writes": [], "loads": [], "messages": [], "replies": [], "pushes": [], "closes": []}
         answer: Json = {"ready": ready}
         if "locate" in line:
@@ -230,34 +230,34 @@ class Server(ABC):
         event = line["input"]
         match event["type"]:
             case "start":
-                ready["peers"] = [member for member in self._config["members"] if member["id"] != self.id]
-                self._last_write = self._last_durable = int(event["recovered"]["last_control"])
+                ready["peers"] = [member for member in self.__config["members"] if member["id"] != self.id]
+                self.__last_write = self.__last_durable = int(event["recovered"]["last_control"])
                 saved = _recover(self.__disk.recover(event["recovered"]), self.__disk.snapshot)
-                self._saved_log = saved.log.copy()
+                self.__saved_log = saved.log.copy()
                 self.on_start(saved)
                 if self.__disk.snapshot.last_index and not self.__has_restored:
                     raise RuntimeError("the disk has a snapshot, but on_start() did not call restore_state(). "
                                        "Nothing was changed. Restore saved_snapshot() there, as step 6 describes.")
             case "receive":
-                self._receive(event["from"], event["message"])
+                self.__receive(event["from"], event["message"])
             case "request":
-                self._request(event)
+                self.__request(event)
             case "persisted":
                 self.__disk.on_persisted(event)
                 if event["lane"] == "control":
-                    self._last_durable = int(event["seq"])
+                    self.__last_durable = int(event["seq"])
             case "timeout":
-                self._expire()
-        self._flush(ready)
-        deadline = self._timer_us
-        if self._clients:
-            oldest, _ = next(iter(self._clients.values()))
+                self.__expire()
+        self.__flush(ready)
+        deadline = self.__timer_us
+        if self.__clients:
+            oldest, _ = next(iter(self.__clients.values()))
             deadline = oldest if deadline is None else min(deadline, oldest)
         if deadline is not None:
             answer["next_timeout"] = str(deadline)
         return answer
 
-    def _receive(self, sender: int, message: Json) -> None:
+    def __receive(self, sender: int, message: Json) -> None:
         kind, term = message["type"], int(message.get("term", 0))
         if kind == "append_entries":
             index, index_term = int(message["prev_log_index"]), int(message["prev_log_term"])
@@ -281,50 +281,50 @@ class Server(ABC):
         elif kind in ("install_snapshot", "snapshot_received"):
             self.__receive_transfer(sender, message)
 
-    def _request(self, request: Json) -> None:
+    def __request(self, request: Json) -> None:
         asked = request["command"]
         if asked["type"] == "open_session" and self.__has_sessions:
-            self._reply(request, type="session_opened", session=str(self._random.randint(1, 2**48)))
-            self._held.appendleft((0, *self._output.pop()))  # the host expects this reply in the same step
+            self.__reply(request, type="session_opened", session=str(self.__random.randint(1, 2**48)))
+            self.__held.appendleft((0, *self.__output.pop()))  # the host expects this reply in the same step
         elif asked["type"] not in ("client_request", "client_query") or ("once" in asked and not self.__has_sessions):
-            self._reply(request, type="refused", reason="invalid")
+            self.__reply(request, type="refused", reason="invalid")
         elif asked.get("consistency") == "stale":
-            self._reply(request, type="executed", answer=self._store.read(asked["query"]["key"]))
-        elif len(self._clients) >= self._config["max_waiting"]:
-            self._reply(request, type="refused", reason="too_busy")
+            self.__reply(request, type="executed", answer=self.__store.read(asked["query"]["key"]))
+        elif len(self.__clients) >= self.__config["max_waiting"]:
+            self.__reply(request, type="refused", reason="too_busy")
         else:
             # A read is a no-op in the log: committing it proves that this node was still the leader.
             payload = {**asked, "type": "change"} if "operation" in asked else NO_OP.payload
             self.__last_client += 1
             command = Command(payload, self.__last_client)
-            self._clients[command.client] = (self._now_us + 1000 * self._config["request_timeout_ms"], request)
-            if not self.on_client_request(command) and self._clients.pop(command.client, None) is not None:
-                self._reply(request, type="refused", reason="no_leader")
+            self.__clients[command.client] = (self.__now_us + 1000 * self.__config["request_timeout_ms"], request)
+            if not self.on_client_request(command) and self.__clients.pop(command.client, None) is not None:
+                self.__reply(request, type="refused", reason="no_leader")
 
-    def _reply(self, request: Json, **result: object) -> None:
+    def __reply(self, request: Json, **result: object) -> None:
         reply = {"session": request["session"], "request": request["request"], "result": result}
-        self._output.append(("replies", reply, _caller() if self.__places else ""))
+        self.__output.append(("replies", reply, _caller() if self.__places else ""))
 
-    def _expire(self) -> None:
-        for client, (deadline, request) in list(self._clients.items()):
-            if deadline <= self._now_us:
-                del self._clients[client]
-                self._reply(request, type="unknown")
-        if self._timer_us is not None and self._timer_us <= self._now_us:
-            self._timer_us = None
+    def __expire(self) -> None:
+        for client, (deadline, request) in list(self.__clients.items()):
+            if deadline <= self.__now_us:
+                del self.__clients[client]
+                self.__reply(request, type="unknown")
+        if self.__timer_us is not None and self.__timer_us <= self.__now_us:
+            self.__timer_us = None
             self.on_timeout()
 
-    def _flush(self, ready: Json) -> None:
-        if self._records:
-            self._last_write += 1
-            self.__disk.write(self._last_write, self._records, self.__last_save)
-            self._records = []
+    def __flush(self, ready: Json) -> None:
+        if self.__records:
+            self.__last_write += 1
+            self.__disk.write(self.__last_write, self.__records, self.__last_save)
+            self.__records = []
         self.__disk.flush(ready, self.__places)
-        for name, item, place in self._output:
-            self._held.append((self._last_write, name, item, place))
-        self._output.clear()
-        while self._held and self._held[0][0] <= self._last_durable:
-            _, name, item, place = self._held.popleft()
+        for name, item, place in self.__output:
+            self.__held.append((self.__last_write, name, item, place))
+        self.__output.clear()
+        while self.__held and self.__held[0][0] <= self.__last_durable:
+            _, name, item, place = self.__held.popleft()
             ready[name].append(item)
             if self.__places:
                 self.__places[name].append(place)
@@ -336,24 +336,24 @@ class Server(ABC):
 
     def snapshot_threshold(self) -> int:
         """How many entries to apply between two snapshots."""
-        return max(1, int(self._config["keep_entries"]))
+        return max(1, int(self.__config["keep_entries"]))
 
     def copy_state(self) -> list[Json]:
-        store = self._store
+        store = self.__store
         pairs = [{**store.read(key), "type": "pair", "key": key} for key in store.values]
         return [*pairs, {"type": "changes", "version": str(store.version)}]
 
     def restore_state(self, state: list[Json]) -> None:
         self.__has_restored = True
-        store = self._store = _KeyValueStore(self._config["machine"])
+        store = self.__store = _KeyValueStore(self.__config["machine"])
         store.values = {pair["key"]: (base64.b64decode(pair["value"]), int(pair["version"])) for pair in state[:-1]}
         store.size = sum(len(key.encode()) + len(value) for key, (value, _) in store.values.items())
         store.version = int(state[-1]["version"]) if state else 0
 
     def save_snapshot(self, snapshot: Snapshot, entries: list[Entry]) -> None:
         """Atomically replaces the saved snapshot and log. `entries` begin at index snapshot.last_index + 1."""
-        self.__disk.snapshot, self._saved_log = snapshot, [Entry(snapshot.last_term, NO_OP), *entries]
-        self._records = encode_snapshot(snapshot)
+        self.__disk.snapshot, self.__saved_log = snapshot, [Entry(snapshot.last_term, NO_OP), *entries]
+        self.__records = encode_snapshot(snapshot)
         self.__save(self.__disk.vote)
         for index, entry in enumerate(_encode_entries(entries), snapshot.last_index + 1):
             self.__save({"type": "log_from", "first": str(index), "entries": [entry]})
@@ -374,19 +374,19 @@ class Server(ABC):
         """Like apply(), but returns the result instead of replying."""
         if "operation" not in command.payload:
             raise ValueError("execute() needs a write. Call apply() for a command without a session.")
-        return self._store.write(command.payload["operation"])
+        return self.__store.write(command.payload["operation"])
 
     def send_result(self, command: Command, result: Json) -> None:
-        if client := self._clients.pop(command.client, None):
-            self._reply(client[1], type="executed", answer=result)
+        if client := self.__clients.pop(command.client, None):
+            self.__reply(client[1], type="executed", answer=result)
 
     def reject_as_old(self, command: Command) -> None:
-        if client := self._clients.pop(command.client, None):
-            self._reply(client[1], type="refused", reason="sequence_is_old")
+        if client := self.__clients.pop(command.client, None):
+            self.__reply(client[1], type="refused", reason="sequence_is_old")
 
     def __receive_transfer(self, sender: int, message: Json) -> None:
         if message["type"] == "snapshot_received":
-            replies = self.__transfers.on_acknowledgment(sender, message, self._now_us)
+            replies = self.__transfers.on_acknowledgment(sender, message, self.__now_us)
         else:
             snapshot, replies = self.__transfers.on_chunk(message)
             if snapshot:

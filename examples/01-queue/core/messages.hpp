@@ -474,10 +474,10 @@ struct Nothing {
 
 /// The names that the contract (core/contract.hpp) wants.
 struct Protocol {
-  using Config = queue::Config;
-  using Command = queue::Command;
-  using Result = queue::Result;
-  using Record = queue::Record;
+  using Config = ::queue::Config;
+  using Command = ::queue::Command;
+  using Result = ::queue::Result;
+  using Record = ::queue::Record;
   using Event = Nothing;
   using Message = Nothing;
 };

@@ -21,7 +21,7 @@ using Reply = core::Reply<Protocol>;
 
 class Queue {
  public:
-  using Protocol = queue::Protocol;
+  using Protocol = ::queue::Protocol;
 
   /// `seed` is for the jitter of the pauses between attempts.
   Queue(const Config& config, std::uint64_t seed);

@@ -110,9 +110,6 @@ class Server {
   std::optional<core::Instant> next_timeout() const;
 
  protected:
-  Server(const Server&) = default;
-  Server& operator=(const Server&) = default;
-
   virtual void on_start(const Saved& saved) = 0;
   virtual void on_timeout() = 0;
   virtual void on_request_vote(NodeId sender, const RequestVote& request) = 0;

@@ -178,7 +178,7 @@ class KeyValue {
 };
 
 /// Returns, one by one, the pieces that a store had when the scan began, although the store keeps
-/// changing. It holds no pointer or iterator, so a copy of a scan works with a copy of the store.
+/// changing.
 class KeyValue::Scan {
  public:
   explicit Scan(const KeyValue& store) : version_(store.version_) {}

@@ -223,27 +223,6 @@ TEST(Snapshots, OneThatTheLogHasOvertakenKeepsNoOtherFromBeingCut) {
   EXPECT_GT(cluster.node(1).log().base_index(), 10U);
 }
 
-TEST(Snapshots, ACoreCopiedInTheMiddleOfOneIsIndependent) {
-  auto original = std::make_unique<TestCluster>(1, small_log());
-  original->elect();
-  put_many(*original, 7);
-  original->hold_disk(1);
-  original->put(1, "a", std::string(2'000, 'x'));  // makes a snapshot due
-  for (int i = 0; i < 4; ++i) original->sync(1);
-  const std::vector<Piece> expected = original->node(1).machine().pieces();
-  ASSERT_LT(original->node(1).log().base_index(), original->node(1).last_applied());
-  const auto finish = [](TestCluster& cluster, const std::string& deleted) {
-    cluster.ask(1, ClientRequest{kv::Delete{deleted, {}}});
-    for (int i = 0; i < 20; ++i) cluster.sync(1);
-    cluster.start(1);  // loads the snapshot, and applies no entry yet
-    return cluster.node(1).machine().pieces();
-  };
-  TestCluster copy = *original;
-  EXPECT_EQ(finish(*original, "k5"), expected);
-  original.reset();
-  EXPECT_EQ(finish(copy, "k6"), expected);
-}
-
 TEST(Snapshots, ALongLogIsFreedInBatches) {
   TestCluster cluster(3, small_log());
   const std::vector<Entry> entries(15'000, Entry{Term{1}, Nothing{}});

@@ -114,7 +114,10 @@ TEST(RaftScenarios, Figure7AnyFollowersLogBecomesTheLeaders) {
 // ---- Figure 8 -----------------------------------------------------------------------------------
 
 /// (a) to (c).
-void play_figure_8(Stage& stage) {
+Stage play_figure_8(Story& story) {
+  Cluster cluster(5, entry_by_entry());
+  for (std::uint32_t id = 1; id <= 5; ++id) cluster.start_with(id, disk_with(1, {1}));
+  Stage stage(story, std::move(cluster), 5);
   stage.chapter("(a) S1 leads in term 2, and replicates entry 2 to S2.");
   stage.time_out(1);
   stage.hear({2, 3, 4, 5}, {1});
@@ -158,6 +161,7 @@ void play_figure_8(Stage& stage) {
   EXPECT_EQ(stage.terms(1), (Terms{1, 2, 4}));
   EXPECT_EQ(stage.holders(2, Term{2}), (Ids{1, 2, 3}));
   EXPECT_EQ(stage.committers(2, Term{2}), Ids{});  // though a majority has it, and S1 knows
+  return stage;
 }
 
 /// Elections of S5, in term 4, which is taken, and in term 5.
@@ -214,13 +218,9 @@ void play_figure_8e(Stage stage) {
 }
 
 TEST(RaftScenarios, Figure8NothingOfAnOlderTermIsCommittedByCounting) {
-  Cluster cluster(5, entry_by_entry());
-  for (std::uint32_t id = 1; id <= 5; ++id) cluster.start_with(id, disk_with(1, {1}));
   Story story(servers(5));
-  Stage stage(story, std::move(cluster), 5);
-  play_figure_8(stage);
-  play_figure_8d(stage);
-  play_figure_8e(stage);
+  play_figure_8d(play_figure_8(story));
+  play_figure_8e(story.replay(play_figure_8));
   expect_as_told("figure-8.txt", story);
 }
 
@@ -379,9 +379,8 @@ void drop_the_change(Stage stage) {
   }
 }
 
-TEST(RaftScenarios, AChangeOfTheMembersIsCompletedOrDroppedWhenItsLeaderDies) {
+Stage begin_the_change(Story& story) {
   Cluster cluster(5, 3, as_in_the_paper());
-  Story story(servers(5));
   Stage stage(story, std::move(cluster), 5);
   stage.chapter("S1 leads S1, S2 and S3, and is asked to add two. Its entry 2 begins the change.");
   stage.time_out(1);
@@ -391,8 +390,13 @@ TEST(RaftScenarios, AChangeOfTheMembersIsCompletedOrDroppedWhenItsLeaderDies) {
   stage.ask(1, "to add S4 and S5", two_more());
   EXPECT_TRUE(is_joint(stage.node(1).members()));
   stage.lose();
-  complete_the_change(stage);
-  drop_the_change(stage);
+  return stage;
+}
+
+TEST(RaftScenarios, AChangeOfTheMembersIsCompletedOrDroppedWhenItsLeaderDies) {
+  Story story(servers(5));
+  complete_the_change(begin_the_change(story));
+  drop_the_change(story.replay(begin_the_change));
   expect_as_told("members-and-a-dead-leader.txt", story);
 }
 

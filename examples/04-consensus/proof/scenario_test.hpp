@@ -209,6 +209,14 @@ class Story {
   void act(const std::string& line) { text_ += line + "\n"; }
   /// What follows from it.
   void follow(const std::string& line) { text_ += "  |  " + with_names(line) + "\n"; }
+  /// Plays a beginning that has been told already, so that a second ending can follow it.
+  template <class Beginning>
+  auto replay(Beginning begin) {
+    const std::string told = text_;
+    auto stage = begin(*this);
+    text_ = told;
+    return stage;
+  }
 
   std::string name(std::uint32_t id) const { return names_.at(id - 1); }
   std::string names(const Ids& ids) const {
@@ -246,7 +254,6 @@ class Story {
 
 // ---- The stage ----------------------------------------------------------------------------------
 
-/// A copy of it is a moment to come back to: a scene may go on in two ways.
 class Stage {
  public:
   Stage(Story& story, StoreOf<Actor> cluster, std::uint32_t nodes)

@@ -14,6 +14,7 @@ import traceback
 import types
 import typing
 import warnings
+from collections import Counter, OrderedDict, defaultdict
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any, TypeVar
@@ -109,12 +110,15 @@ class Node(_Random):
 
     def save(self, key: str, value: object) -> None:
         """Whatever the node sends afterwards waits until the value is durable."""
-        _runtime.saved[key] = _runtime.act("save", _name(key), value)
+        is_typed = _runtime.is_typed.get(_name(key))
+        _runtime.saved[key] = _runtime.act("save", key, value if is_typed else _labeled(value))
 
     def load(self, key: str, kind: Any, fallback: T) -> T:
         """`kind` is the value's type, such as set[int]."""
-        saved = _runtime.saved
-        return typing.cast(T, _decoder(kind)(json.loads(saved[key])[-1])) if key in saved else fallback
+        _runtime.is_typed[key] = _is_complete(kind)
+        if key not in _runtime.saved:
+            return fallback
+        return typing.cast(T, _with_factory_of(fallback, _decoder(kind)(json.loads(_runtime.saved[key])[-1])))
 
     def erase(self, key: str) -> None:
         _runtime.act("erase", _name(key))
@@ -201,6 +205,9 @@ _MAX_VIEW_DEPTH = 60
 _SCALARS = frozenset([str, int, bool, types.NoneType])  # most values are these, and need no conversion
 _UNFINISHED = (types.CoroutineType, types.GeneratorType, types.AsyncGeneratorType)
 _SYNCHRONOUS = "handlers cannot be async or yield. To wait, set a timer or send a message, and return"
+_LABEL = "<type>"
+_MAPPINGS = (dict, defaultdict, OrderedDict, Counter)
+_CONTAINERS = {kind.__name__: kind for kind in (list, tuple, set, frozenset, *_MAPPINGS)}
 _scope: dict[str, Any] = {}  # the global names of your program
 _types: dict[str, list[type]] = {}  # its dataclasses by tag, each followed by ours of the same name
 
@@ -301,7 +308,38 @@ def _displayable(view: object, node: Node) -> object:
     return shown(view, 0)
 
 
+def _labeled(value: Any) -> object:
+    """For a value without a complete annotation: adds the class of each part that JSON would change."""
+    kind = type(value)
+    content: object
+    if _is_flat(value):
+        return value
+    if isinstance(value, list):
+        return [_labeled(item) for item in value]
+    if kind is dict and all(type(key) is str for key in value):
+        return {key: _labeled(item) for key, item in value.items()}
+    if isinstance(value, dict):
+        content = [[_labeled(key), _labeled(item)] for key, item in value.items()]
+    elif isinstance(value, tuple):
+        content = _labeled(list(value))
+    elif isinstance(value, (set, frozenset, enum.Enum)):
+        content = _labeled(_plain(value))
+    else:
+        return value
+    return {_LABEL: kind.__name__, "value": content}
+
+
+def _restorable(value: Any) -> object:
+    plain: Any = _plain(value)
+    if hasattr(value, "__dataclass_fields__"):
+        for key in _untyped_keys(value.__class__):
+            plain[key] = _labeled(plain[key])
+    return plain
+
+
+# Clients and checks read plain JSON. What a node sends or saves comes back to Python, and so may have labels.
 _encode = json.JSONEncoder(default=_plain, allow_nan=False, separators=(",", ":")).encode
+_encode_restorable = json.JSONEncoder(default=_restorable, allow_nan=False, separators=(",", ":")).encode
 
 
 @functools.cache
@@ -310,11 +348,15 @@ def _keys(kind: Any) -> frozenset[str]:
 
 
 def _decode(value: Any) -> Any:
-    """Without a type hint, only dataclasses can be recognized. A dict that merely has a key `type` stays a dict."""
+    """Needs no annotation for dataclasses and labeled values. A dict that merely has a key `type` stays a dict."""
     if type(value) is list:
         return [item if type(item) in _SCALARS else _decode(item) for item in value]
     if type(value) is not dict:
         return value
+    if name := value.get(_LABEL):
+        if name not in _CONTAINERS and name not in _scope:
+            raise TypeError(f"define or import {name} at the top level of the file that calls run()")
+        return _decoder(_CONTAINERS.get(name) or _scope[name])(value)
     for kind in _types.get(str(value.get("type")), ()):
         if value.keys() == _keys(kind):
             return _instance(kind, value)
@@ -332,36 +374,134 @@ def _decode_body(body: Any) -> Any:
 
 
 def _instance(kind: Any, value: dict[str, Any]) -> Any:
-    return kind(**{name: decode(value[key]) for name, key, decode in _field_decoders(kind) if key in value})
+    fields = {name: decode(value[key]) for name, key, decode in _field_decoders(kind) if key in value}
+    later = [(name, fields.pop(name)) for name in _without_init(kind) if name in fields]
+    instance = kind(**fields)
+    for name, item in later:
+        object.__setattr__(instance, name, item)  # the class may be frozen
+    return instance
+
+
+@functools.cache
+def _without_init(kind: Any) -> list[str]:
+    return [field.name for field in dataclasses.fields(kind) if not field.init]
+
+
+@functools.cache
+def _hints(kind: Any) -> dict[str, Any]:
+    """Of each field of a dataclass or a named tuple."""
+    hints = typing.get_type_hints(kind, localns=_scope)
+    names = [field.name for field in dataclasses.fields(kind)] if dataclasses.is_dataclass(kind) else kind._fields
+    return {name: hints.get(name, Any) for name in names}
+
+
+@functools.cache
+def _untyped_keys(kind: Any) -> list[str]:
+    return [key for name, key in _fields(kind) if not _is_complete(_hints(kind)[name])]
 
 
 @functools.cache
 def _field_decoders(kind: Any) -> list[tuple[str, str, Callable[[Any], Any]]]:
-    hints = typing.get_type_hints(kind, localns=_scope)
-    return [(name, key, _decoder(hints[name])) for name, key in _fields(kind)]
+    def decoder(name: str) -> Callable[[Any], Any]:
+        hint, default = _hints(kind)[name], kind.__dataclass_fields__[name].default_factory
+        if callable(default) and _resolved(hint)[0] is defaultdict:
+            return lambda value: _with_factory_of(default(), _decoder(hint)(value))
+        return _decoder(hint)
+
+    return [(name, key, decoder(name)) for name, key in _fields(kind)]
+
+
+@functools.cache
+def _resolved(hint: Any) -> tuple[Any, tuple[Any, ...]]:
+    """The class that an annotation names, or else Optional, Union or Any; and the annotations of its parts."""
+    origin, parts = typing.get_origin(hint) or hint, typing.get_args(hint)
+    if alias := getattr(hint, "__supertype__", None) or getattr(hint, "__value__", None):  # NewType; `type` statement
+        return _resolved(alias)
+    if origin is typing.Annotated:
+        return _resolved(parts[0])
+    if origin in (types.UnionType, typing.Union):
+        choices = tuple(part for part in parts if part is not types.NoneType)
+        return typing.Optional if len(choices) == 1 else typing.Union, choices
+    if origin is typing.Literal:
+        return typing.Union, tuple(map(type, parts))
+    if origin is Any or not isinstance(origin, type):
+        return Any, ()
+    if typing.is_typeddict(origin) or getattr(origin, "_is_protocol", False):
+        return Any, ()
+    if dataclasses.is_dataclass(origin) or (issubclass(origin, tuple) and hasattr(origin, "_fields")):
+        return origin, tuple(_hints(origin).values())
+    if origin in _MAPPINGS:
+        return origin, (*parts, int if parts and origin is Counter else Any, Any)[:2]
+    if origin in _CONTAINERS.values():
+        return origin, parts if origin is tuple and parts else (parts[0] if parts else Any, ...)
+    if issubclass(origin, (str, int, float, enum.Enum, types.NoneType)):
+        return origin, ()
+    records = [kind for namesakes in _types.values() for kind in namesakes]
+    if any(issubclass(kind, origin) for kind in (*_SCALARS, *_CONTAINERS.values(), *records)):
+        return Any, ()  # an abstract type such as Sequence, or a base class of dataclasses
+    raise TypeError(f"the type {origin.__name__} cannot be restored; use a dataclass, a list, a tuple, a set or a dict")
+
+
+@functools.cache
+def _is_complete(hint: Any, enclosing: frozenset[Any] = frozenset()) -> bool:
+    """Whether a value needs no labels with this annotation. Raises if any part of it cannot be restored at all."""
+    if hint is ... or hint in enclosing:
+        return True
+    origin, parts = _resolved(hint)
+    complete = [_is_complete(part, enclosing | {hint}) for part in parts]
+    if origin is typing.Union:
+        return all(part in (*_SCALARS, float) or dataclasses.is_dataclass(part) for part in parts)
+    if origin in _MAPPINGS and _resolved(parts[0])[0] not in (str, int):
+        return False
+    return dataclasses.is_dataclass(origin) or (origin is not Any and all(complete))
 
 
 @functools.cache
 def _decoder(hint: Any) -> Callable[[Any], Any]:
-    """Restores what JSON cannot express: sets, tuples, enums and keys that are not strings."""
-    hint = getattr(hint, "__value__", hint)  # of a `type` statement
-    origin, parts = typing.get_origin(hint) or hint, typing.get_args(hint)
-    if origin in (types.UnionType, typing.Union):
-        choices = [part for part in parts if part is not types.NoneType]
-        decode = _decoder(choices[0]) if len(choices) == 1 else _decode
-        return lambda value: None if value is None else decode(value)
-    if origin is tuple and parts and parts[-1] is not ...:
-        return lambda value: tuple([_decoder(part)(item) for part, item in zip(parts, value, strict=True)])
-    if origin in (list, set, frozenset, tuple):
-        each = _decoder(parts[0]) if parts else _decode
-        return origin if parts and parts[0] in (int, str) else lambda value: origin(map(each, value))
-    if origin is dict and parts:
-        key_of, item_of = json.loads if parts[0] in (int, float, bool) else _decoder(parts[0]), _decoder(parts[1])
-        return lambda value: {key_of(key): item_of(item) for key, item in value.items()}
-    if hasattr(origin, "__dataclass_fields__"):
+    origin, parts = _resolved(hint)
+    if origin in (Any, typing.Union, float, *_SCALARS):
+        return _decode
+    if origin is typing.Optional:
+        return lambda value: None if value is None else _decoder(parts[0])(value)
+    if dataclasses.is_dataclass(origin):
         tag = _tag(origin)
         return lambda value: _instance(origin, value) if _type_of(value) == tag else _decode(value)
-    return origin if isinstance(origin, enum.EnumType) else _decode
+    return lambda value: _built(origin, parts, value["value"] if type(value) is dict and _LABEL in value else value)
+
+
+def _built(origin: Any, parts: tuple[Any, ...], content: Any) -> Any:
+    if content is None and not issubclass(origin, enum.Enum):
+        return None
+    if origin in _MAPPINGS:
+        key_of, item_of = map(_decoder, parts)
+        pairs = content.items() if type(content) is dict else content
+        if type(content) is dict and _resolved(parts[0])[0] in (int, float, bool):
+            key_of = json.loads
+        items = {key_of(key): item_of(item) for key, item in pairs}
+        return defaultdict(lambda: _empty(parts[1]), items) if origin is defaultdict else origin(items)
+    if not issubclass(origin, (list, tuple, set, frozenset)):
+        return origin(_decode(content))
+    if parts[-1:] == (...,):
+        return origin(content if parts[0] in (int, str) else map(_decoder(parts[0]), content))
+    fields = [_decoder(part)(item) for part, item in zip(parts, content, strict=True)]
+    return tuple(fields) if origin is tuple else origin(*fields)
+
+
+def _empty(hint: Any) -> object:
+    """What a restored defaultdict gives a missing key, unless a fallback or a field's default has the factory."""
+    origin, _ = _resolved(hint)
+    if origin in (Any, typing.Optional, typing.Union):
+        raise TypeError("a restored defaultdict needs the type of its values, as in defaultdict[str, list[int]]")
+    return _decoder(hint)({}) if origin is defaultdict else origin()
+
+
+def _with_factory_of(default: object, value: Any) -> Any:
+    if isinstance(default, defaultdict) and isinstance(value, defaultdict):
+        value.default_factory = factory = default.default_factory
+        if factory and any(isinstance(item, defaultdict) for item in value.values()):
+            for item in value.values():
+                _with_factory_of(factory(), item)
+    return value
 
 
 def _type_of(value: object) -> object:
@@ -432,6 +572,7 @@ class _Runtime:
         self.provided: dict[str, object] = {}  # the attributes that the node got from us
         self.roles: dict[str, str] = {}
         self.saved: dict[str, str] = {}  # each as the action that saved it
+        self.is_typed: dict[str, bool] = {}  # whether load() had a complete annotation for the key
         self.actions: list[str] = []
         self.places: list[str] = []  # of the actions, only in a run that is being explained
         self.unawaited = ""
@@ -441,7 +582,7 @@ class _Runtime:
     def act(self, *action: object) -> str:
         if len(self.actions) >= self.input["allowance"]:
             raise RuntimeError("a storm: too many messages, saves and timers within one second")
-        text = _encode(action)
+        text = _encode(action) if action[0] == "reply" else _encode_restorable(action)
         if len(text) > _MAX_VALUE_BYTES:
             raise ValueError(f"this value has {len(text)} bytes; the limit is 256 KiB")
         self.actions.append(text)

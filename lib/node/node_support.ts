@@ -312,6 +312,24 @@ function plain(this: unknown, _key: string, value: unknown): unknown {
   return value;
 }
 
+/** Also rejects an object that load() would return as less than it was. Your own toJSON() decides for its object. */
+function restorable(this: Data, key: string, value: unknown): unknown {
+  const result = plain.call(this, key, value);
+  const original = this[key];
+  const object = original instanceof Date || ArrayBuffer.isView(original) ? original : value;
+  if (typeof object !== "object" || object === null || !hasBehavior(Object.getPrototypeOf(object))) return result;
+  throw new TypeError(
+    `an instance of ${object.constructor.name} cannot be saved, because load() would return it without its methods ` +
+      "and private fields; save its data as a plain object, and build the instance again from that",
+  );
+}
+
+function hasBehavior(prototype: object | null): boolean {
+  if (prototype === null || prototype === Object.prototype || prototype === Array.prototype) return false;
+  const hasPrivateField = /[\s;{]#\w+\s*[=;}]/.test(String(prototype.constructor));
+  return Reflect.ownKeys(prototype).length > 1 || hasPrivateField || hasBehavior(Object.getPrototypeOf(prototype));
+}
+
 /** A view may hold anything, including references back to itself. */
 function displayable(view: unknown, node: Node): unknown {
   const unfinished = new Set<unknown>(view === node ? [] : [node]); // values that enclose this one, or lead to a cycle
@@ -345,7 +363,7 @@ function act(...action: unknown[]): string {
   if (actions.length >= input.allowance) {
     throw new Error("a storm: too many messages, saves and timers within one second");
   }
-  const text = JSON.stringify(action, plain);
+  const text = JSON.stringify(action, action[0] === "save" ? restorable : plain);
   if (text.length > MAX_VALUE_BYTES) throw new RangeError(`this value has ${text.length} bytes; the limit is 256 KiB`);
   actions.push(text);
   if (input.locate) places.push(placeOf(new Error()));

@@ -234,8 +234,9 @@ std::string Runtime::handle(Json input) {
   } else if (event == "timer") {
     node.on_timer(node.input_["name"].text());
   } else if (!kind_.deliver(node, node.input_)) {
-    return error_line(std::string("no type in ") + (event == "request" ? "Requests" : "Messages") +
-                      " matches " + node.input_["body"].brief());
+    const std::string list = event == "request" ? "Requests" : "Messages";
+    return error_line("no type in " + list + " matches " + node.input_["body"].brief() +
+                      ". Is that type in the variant, and is `using " + list + "` public?");
   }
   if (!node.error_.empty()) return error_line(node.error_);
   const std::string view = node.input_["view"] == true ? node.view().dump() : "null";

@@ -163,7 +163,9 @@ TEST_F(NodeRuntime, EveryLimitNamesTheLineThatExceededIt) {
 }
 
 TEST_F(NodeRuntime, NamesARequestThatHasNoType) {
-  EXPECT_EQ(error_of(parsed(R"({"type":"read"})")), "no type in Requests matches read");
+  EXPECT_EQ(error_of(parsed(R"({"type":"read"})")),
+            "no type in Requests matches read. Is that type in the variant, and is `using "
+            "Requests` public?");
 }
 
 class Loader : public lab::Node {

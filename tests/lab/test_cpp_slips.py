@@ -18,6 +18,17 @@ class Slips(AnswerTest):
                 self.assertIn(self.line_of(file, line).strip(), report)
                 self.assertRegex(report, words)
 
+    def test_an_ambiguous_queue_is_explained(self):
+        using = ("namespace queue {", "#include <queue>\nusing namespace std;\nnamespace queue {")
+        for old, new in [("= ::queue::Protocol", "= queue::Protocol"), ("std::deque<Task>", "queue<Task>")]:
+            with self.subTest(new):
+                header = self.answer("hand-out", "c++").with_name("queue.hpp")
+                header.write_text(header.read_text().replace(*using, 1).replace(old, new))
+                report = self.check("hand-out", 3)
+                self.assertIn(self.line_of(header, new).strip(), report)
+                self.assertRegex(report, "Write `std::queue<T>`.*`::queue::Name`")
+                self.assertNotIn("missing }", report)
+
     def test_slips_that_compile_are_named(self):
         file = self.answer("relay", "c++", ('outbox_ = load("outbox"', 'load("outbox"'),
                            ("const std::string& /*name*/) override", "std::string)"),

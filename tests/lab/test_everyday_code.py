@@ -25,6 +25,16 @@ class EverydayCode(AnswerTest):
         [launch] = json.loads(printed[printed.index("\n{") : printed.rindex("}") + 1])["configurations"]
         subprocess.run(["node", *launch["runtimeArgs"], launch["program"]], env=self.env | launch["env"], check=True)
 
+    def test_a_namespace_with_values_is_rejected_at_its_line(self):
+        for name, anchor in [("hand-out", "class Queue"), ("reconnect", "export class")]:
+            with self.subTest(name):
+                file = self.answer(name, "typescript", (anchor, f"enum E {{}}\nnamespace Limits {{\n  export const "
+                                                                f"most = 2;\n}}\n{anchor}"))
+                report = self.check(name, 1)
+                self.assertIn("Move its values to the top level", report)
+                self.assertIn(self.line_of(file, "namespace"), report)
+                self.assertNotIn("the checks accept", report)
+
     def test_the_page_and_the_terminal_use_the_same_sucrase(self):
         page, terminal = (json.loads((ROOT / folder / "package.json").read_text()) for folder in ("web", "."))
         self.assertEqual(page["dependencies"]["sucrase"], terminal["dependencies"]["sucrase"])

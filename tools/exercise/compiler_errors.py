@@ -5,6 +5,8 @@ from collections.abc import Sequence
 from itertools import takewhile
 from pathlib import Path
 
+from editors import DIAGNOSTICS
+from sources import text_of
 from stages import ROOT
 
 ERROR = r"\b(fatal )?error: |undefined reference"
@@ -31,7 +33,7 @@ def first_error(output: str, files: Sequence[Path] = ()) -> str:
     def is_detail(index: int) -> bool:
         return not re.search(": (warning|error): ", lines[index])
 
-    shown = with_source(at)
+    shown, advice = with_source(at), []
     if files and not is_own(at):
         before = list(takewhile(is_detail, reversed(range(at))))
         callers = [lines[index] for index in before if is_own(index) and "required from" in lines[index]][-1:]
@@ -40,8 +42,16 @@ def first_error(output: str, files: Sequence[Path] = ()) -> str:
                  if index in later and " note: " in lines[index]][:SHOWN_NOTES]
         shown = [*callers, lines[at], *rejected_type([lines[index] for index in before])]
         shown += [line for index in (notes if notes or callers else later[:1]) for line in with_source(index)]
-        shown += [] if notes or callers else [NO_LINE]
-    return "\n".join(shown).replace(f"{ROOT}/", "").replace("../../", "")
+        advice = [] if notes or callers else [NO_LINE]
+    if means_either_queue("\n".join(shown), files):
+        advice = [DIAGNOSTICS["plain_queue_remedy"]]
+    return "\n".join(shown + advice).replace(f"{ROOT}/", "").replace("../../", "")
+
+
+def means_either_queue(error: str, files: Sequence[Path]) -> bool:
+    """For an ambiguous `queue`, g++ often says only that a template argument is invalid."""
+    return bool(re.search(DIAGNOSTICS["plain_queue"], error)
+                and any(re.search(DIAGNOSTICS["uses_std_queue"], text_of(file)) for file in files))
 
 
 def rejected_type(context: list[str]) -> list[str]:

@@ -9,6 +9,7 @@ from exercises import Exercise
 from stages import CPP, ROOT
 
 TEMPLATES = Path(__file__).parent / "editor"
+DIAGNOSTICS = json.loads((TEMPLATES / "diagnostics.json").read_text())
 SYSTEM_FOLDERS = ("core", "core/machines/kv", "proof", ".", "programs")
 
 

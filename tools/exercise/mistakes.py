@@ -20,11 +20,10 @@ import shared_state
 import sources
 import waiting
 from answers import Answer
-from editors import TEMPLATES
+from editors import DIAGNOSTICS, TEMPLATES
 from interpreters import IGNORED_FIELDS
 from stages import ROOT
 
-DIAGNOSTICS = json.loads((TEMPLATES / "diagnostics.json").read_text())
 TSC = ROOT / "node_modules" / ".bin" / "tsc"
 TSC_TIMEOUT_S = 60
 SHOWN_LINES = 5

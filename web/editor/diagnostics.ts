@@ -1,4 +1,5 @@
 // Picks what a reader should see from the output of clang and the linker.
+import diagnostics from "../../tools/exercise/editor/diagnostics.json" with { type: "json" };
 import type { Files } from "../engine/command.ts";
 
 const MAX_LENGTH = 4000;
@@ -27,7 +28,10 @@ function atOwnLines(diagnostic: string, files: Files): string {
 
 export function errorsIn(output: string, files: Files): string {
   const errors = diagnosticsIn(output).filter((text) => !WARNING.test(text));
-  return [...new Set(errors.map((text) => atOwnLines(text, files)))].join("").slice(0, MAX_LENGTH);
+  const shown = [...new Set(errors.map((text) => atOwnLines(text, files)))].join("").slice(0, MAX_LENGTH);
+  const usesStd = Object.values(files).some((text) => text.match(diagnostics.uses_std_queue));
+  if (!usesStd || !errors[0]?.match(diagnostics.plain_queue)) return shown;
+  return `${shown.replaceAll(NO_LINE, "")}${diagnostics.plain_queue_remedy}\n`;
 }
 
 /** Only the warnings about the reader's `files`, and that of lib/node/fields.hpp about their types. */

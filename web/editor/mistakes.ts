@@ -38,7 +38,9 @@ export function typeErrors(problems: Problem[], files: Files): Failure[] {
 }
 
 export function rejectedByNode(problems: Problem[], files: Files): Failure[] {
+  const isNamespace = ({ file, from }: Problem) => /\b(namespace|module) +$/.test(files[file].slice(0, from));
   const rejected = problems.filter(({ severity }) => severity === "warning");
+  if (rejected.some(isNamespace)) return []; // the checks reject it too
   const lines = new Set(rejected.map((problem) => quoted(problem.file, lineOf(problem, files), files)));
   const title = "The checks accept this code, but plain node will not run it";
   return warning(title, [...lines], diagnostics.plain_node_remedy);

@@ -2,16 +2,21 @@
 const { readFileSync } = require("node:fs");
 const { registerHooks } = require("node:module");
 const { compile } = require("./compile.cjs");
+const { rejectNamespaces } = require("./modules.cjs");
+
+const stripTypes = (/** @type {string} */ source) => compile(source, ["typescript"]);
 
 registerHooks({
   load(url, context, nextLoad) {
     if (!url.startsWith("file:") || !url.endsWith(".ts")) return nextLoad(url, context);
     try {
-      const source = compile(readFileSync(new URL(url), "utf8"), ["typescript"]);
-      return { format: "module", source, shortCircuit: true };
+      const source = readFileSync(new URL(url), "utf8");
+      rejectNamespaces(source, stripTypes);
+      return { format: "module", source: stripTypes(source), shortCircuit: true };
     } catch (error) {
       if (error instanceof SyntaxError) return nextLoad(url, context); // Node's own error names the line
-      throw error;
+      const line = Object(error).loc?.line;
+      throw line ? Object.assign(new SyntaxError(), { stack: `Syntax${error}\n    at ${url}:${line}:1` }) : error;
     }
   },
 });

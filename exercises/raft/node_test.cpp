@@ -351,14 +351,27 @@ TEST_F(Step3, BacksUpUntilTheLogsMatch) {
 }
 
 TEST_F(Step3, DoesNotResendAcknowledgedEntries) {
-  elect();
-  write("a");
-  const Index last = follow(2, {}, {entry(1, "a")}).size();
-  const AppendEntries heartbeat = next_heartbeat(2);
-  REQUIRE_OF_LAST(
-      heartbeat.entries.empty() && heartbeat.prev_log_index == last,
-      "Node 2 has acknowledged the whole log. Expected a heartbeat with prev_log_index " +
-          text_of(last) + " and no entries.");
+  append({{1}, 0, {0}, {entry(1, "a")}, 0});
+  const Term term = elect();
+  write("b");
+  Log log = follow(2, {}, {entry(1, "a"), entry(term.value, "b")});
+  const auto is_up_to_date = [&](const AppendEntries& request) {
+    return request.entries.empty() && request.prev_log_index == log.size();
+  };
+  const std::string expected =
+      "Expected a heartbeat with prev_log_index " + text_of(log.size()) + " and no entries.";
+  REQUIRE_OF_LAST(is_up_to_date(next_heartbeat(2)),
+                  "Node 2 has acknowledged the whole log. " + expected);
+  receive(2, Mismatch{term, 1, 0, {}});
+  for (std::size_t round = 0; round <= log.size(); ++round) {  // enough for one entry in each
+    wait(heartbeat_ms);
+    for (const AppendEntries& request : take<AppendEntries>(2)) receive(2, store(request, log));
+  }
+  REQUIRE_OF_LAST(is_up_to_date(next_heartbeat(2)),
+                  "A leader must not keep resending what a follower has acknowledged.\n"
+                  "A late copy of an old rejection arrived, and node 2 then acknowledged the "
+                  "entries again.\n" +
+                      expected);
 }
 
 TEST_F(Step3, SurvivesDuplicateReplies) {
@@ -435,6 +448,11 @@ TEST_F(Step4, AFollowerAppliesEachEntryOnceAndInOrder) {
   append({{1}, 1, {1}, {}, 1});
   append({{1}, 3, {1}, {}, 3});
   REQUIRE_APPLIED("abc", "leader_commit arrived as 2, 1 (delayed) and 3.");
+  append({{1}, 1, {1}, {}, 4});
+  append({{1}, 3, {1}, {entry(1, "d")}, 4});
+  REQUIRE_APPLIED("abcd",
+                  "commit_index must never decrease. It was 3, and then came a request with "
+                  "leader_commit 4\nthat verified the log only up to index 1.");
 }
 
 TEST_F(Step4, AFollowerCommitsOnlyVerifiedEntries) {

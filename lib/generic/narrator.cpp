@@ -7,6 +7,7 @@
 #include <set>
 
 #include "generic/names.hpp"
+#include "generic/patterns.hpp"
 #include "generic/report.hpp"
 #include "sim/explain.hpp"
 #include "sim/sentences.hpp"
@@ -279,18 +280,21 @@ sim::Account narrate(const Subject& subject, const sim::Plan& plan) {
   const std::size_t wrapped =
       std::min<std::size_t>(3, (violation.promise.size() + violation.what.size() + 10) / columns);
   const std::size_t views = std::min(trace->views.size(), max_views);
+  const Names names(trace->roles, trace->has_first_names);
+  const std::string pattern = pattern_in(*trace, names);
+  const std::size_t reserved = wrapped + views + (pattern.empty() ? 0 : 1);
   const std::vector<Cause> chosen =
-      choose(*trace, sim::max_explanation_lines - rows_around - wrapped - views);
+      choose(*trace, sim::max_explanation_lines - rows_around - reserved);
   const std::vector<Sentence> sentences = Wording(*trace, chosen).sentences();
   sim::Report report = report_of(*trace, sentences);
+  report.cause_label = pattern;
   report.omitted = trace->steps.size() - chosen.size();
   for (const Cause& cause : chosen) report.omitted -= cause.echoes.size();
-  sim::Account account =
-      report.account({violation.promise,
-                      Names(trace->roles, trace->has_first_names).in(violation.what, true),
-                      {},
-                      {.rejected = rejected_output(*trace)}},
-                     violation.at);
+  sim::Account account = report.account({violation.promise,
+                                         names.in(violation.what, true),
+                                         {},
+                                         {.rejected = rejected_output(*trace)}},
+                                        violation.at);
   if (trace->is_of_programs) account.prints = logs_of(*trace, sentences);
   return account;
 }

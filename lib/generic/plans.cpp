@@ -235,6 +235,12 @@ void draw_from_sweep(const Workload& workload, const Settings& settings, const S
           : 0;
   const Sweep::Run run = is_ordinary ? sweep.short_run(plan.seed - calm_seeds)
                                      : sweep.run(plan.seed - first_sweep_seed);
+  if (run.shape == Sweep::Shape::busy || run.shape == Sweep::Shape::calm) {
+    Settings of_run = settings;
+    of_run.set("deadline_ms", settings.text("settle_ms"));
+    if (run.shape == Sweep::Shape::calm) of_run.set("faults", "none");
+    plan.options = sim::to_text(options_of(workload, of_run));
+  }
   const auto [requests, heal] = add_sweep_run(root.fork(6), sweep, run, plan);
   heal_at(heal, plan);
   const bool has_script = is_ordinary && workload.script;

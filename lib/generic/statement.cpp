@@ -100,11 +100,14 @@ std::string table_of(const Sweep& sweep) {
 /// Claims no more than the sweep does.
 std::string summary_of(const Sweep& sweep) {
   if (sweep.targets().empty()) return "";
-  const bool has_limits = std::ranges::all_of(
-      sweep.targets(), [](const DeclaredFault& fault) { return fault.limit.has_value(); });
+  const auto is_limited = [](const DeclaredFault& fault) { return fault.limit.has_value(); };
+  const bool has_a_limit = std::ranges::any_of(sweep.targets(), is_limited);
   const std::string longest = std::to_string(longest_fault.count()) + " minutes";
-  return "The runs had " + list_of(kinds_of(sweep, false)) + ", from short to " +
-         (has_limits ? "their limits" : longest + " where there is no limit") +
+  std::string lengths = "lasting up to " + (has_a_limit ? "their limits" : longest);
+  if (has_a_limit && !std::ranges::all_of(sweep.targets(), is_limited)) {
+    lengths += ", or up to " + longest + " if they have none";
+  }
+  return "The runs had " + list_of(kinds_of(sweep, false)) + ", " + lengths +
          ". They are a sample, not a proof.";
 }
 

@@ -58,6 +58,10 @@ void Sweep::add_long_runs() {
   if (settings_.number("flood") > 0) {
     add_first(Shape::backlog, {Fault::partition, Fault::loss, Fault::bridge, Fault::pause});
   }
+  if (settings_.number("steady") > 0) {
+    add_first(Shape::busy, {Fault::loss});
+    if (settings_.number("idle_seconds") > 0) add_first(Shape::calm, {Fault::loss});
+  }
   add_first(Shape::flood, {Fault::duplicate, Fault::reorder});
 }
 

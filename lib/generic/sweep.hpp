@@ -33,6 +33,8 @@ class Sweep {
     crash_loop,  // a node restarts again and again for a minute
     rewind,      // the wall clocks jump back, and requests come at the same times again
     backlog,     // for as long as it takes many requests to pile up
+    busy,        // a brief loss, and steady requests until after their deadline
+    calm,        // the same requests without faults, and then a long idle time
     flood,       // late messages arrive after many other requests
   };
   struct Run {

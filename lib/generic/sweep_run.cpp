@@ -22,7 +22,7 @@ class SweepRun {
 
   std::pair<Requests, core::Instant> draw() {
     for (const core::NodeId node : sweep_.model().targets(Fault::clock_rate)) {
-      if (run_.shape == Shape::rewind) break;
+      if (run_.shape == Shape::rewind || run_.shape == Shape::calm) break;
       add({}, sim::ClockRate{node, static_cast<std::int32_t>(prng_.between(-50'000, 50'000))});
     }
     const Instant heal = add_shape();
@@ -76,6 +76,9 @@ class SweepRun {
         return add_rewinds();
       case Shape::backlog:
         return add_backlog();
+      case Shape::busy:
+      case Shape::calm:
+        return add_steady_traffic();
       default:
         return add_long_fault();
     }
@@ -303,6 +306,16 @@ class SweepRun {
     }
     for (int left = 6; left > 0; --left) requests_.times.push_back(at += gap);
     return at + margin;
+  }
+
+  /// The requests go on until the deadline of those that met the loss has passed.
+  Instant add_steady_traffic() {
+    const Duration gap = std::max(ms(1'000) / settings_.number("steady"), ms(1));
+    const Instant end(settings_.milliseconds("settle_ms") + ms(5'000));
+    for (Instant at(gap); at < end; at += gap) requests_.times.push_back(at);
+    if (run_.shape == Shape::calm) return end + ms(1'000) * settings_.number("idle_seconds");
+    add(Instant(ms(500)), sim::Loss{300'000, ms(2'000)});
+    return end;
   }
 
   /// Returns how long it takes.

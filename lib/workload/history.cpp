@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <chrono>
 
 namespace workload {
 
@@ -22,6 +23,19 @@ bool is_result(const ResultErrors& errors, const Json& request, const Json& repl
 
 std::string Operation::name() const {
   return client + "'s " + (is_final ? "final " : "") + request.brief() + " at " + node;
+}
+
+core::Instant History::deadline_of(const Operation& operation) const {
+  if (!deadline) return core::Instant::max();
+  core::Instant start = operation.returned.value_or(operation.called);
+  for (const Interval& fault : faults) start = std::max(start, fault.to);
+  return start + *deadline;
+}
+
+std::string History::deadline_text() const {
+  const auto seconds = deadline.value_or(core::Duration()) / std::chrono::seconds(1);
+  return "more than " + std::to_string(seconds) + " s after the reply" +
+         (faults.empty() ? "" : " and the last fault");
 }
 
 }  // namespace workload

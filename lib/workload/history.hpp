@@ -77,6 +77,13 @@ struct History {
   core::Instant end = {};
   /// False for the beginning of a run, which a checker must not blame for what is still to come.
   bool is_complete = true;
+  /// In a run with steady traffic: how long a request may take to have its effect everywhere.
+  std::optional<core::Duration> deadline = {};
+
+  /// When that time is over. It counts from the reply or the end of the faults, whichever is later.
+  core::Instant deadline_of(const Operation& operation) const;
+  /// For sentences: "more than 15 s after the reply and the last fault".
+  std::string deadline_text() const;
 };
 
 /// A broken promise.

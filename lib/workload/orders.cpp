@@ -23,7 +23,9 @@ Workload order_workload(Workload workload, const std::vector<std::string>& reade
                        {"in_flight", "4"},
                        {"settle_ms", "15000"},
                        {"max_messages_per_op", "20"},
-                       {"calm_below", "20"}};
+                       {"calm_below", "20"},
+                       {"steady", "15"},
+                       {"idle_seconds", "120"}};
   workload.final_requests = [readers, generate = workload.generate](const Draw& draw) {
     const bool reads = std::ranges::count(readers, draw.role) > 0;
     if (!reads && draw.role != "shop") return std::vector<Json>();

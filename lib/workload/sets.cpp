@@ -10,7 +10,7 @@ namespace {
 class SetChecker {
  public:
   SetChecker(const SetNames& names, const Settings& settings, const History& history)
-      : names_(names), settings_(settings), operations_(history.operations) {
+      : names_(names), settings_(settings), history_(history), operations_(history.operations) {
     for (std::size_t i = 0; i < operations_.size(); ++i) {
       const Operation& add = operations_[i];
       if (add.request.type() != names.add) continue;
@@ -38,8 +38,9 @@ class SetChecker {
     core::Instant at;
     for (const std::size_t i : others) at = std::max(at, operations_[i].returned.value_or(at));
     found_.push_back({std::string(promise), operation.name() + " " + what, at, std::move(others)});
-    // Of two reads that differ, either may be right.
-    if (promise != "agreement") found_.back().rejected_reply = read;
+    // Of two reads that differ, either may be right. A value that is overdue was never passed on.
+    const bool is_overdue = promise == "delivery" && !operation.is_final;
+    if (promise != "agreement" && !is_overdue) found_.back().rejected_reply = read;
   }
 
   std::set<Json> values_of(std::size_t read) {
@@ -62,13 +63,17 @@ class SetChecker {
   void check_missing(std::size_t index, const std::set<Json>& seen) {
     const Operation& read = operations_[index];
     const core::Duration budget = settings_.milliseconds("max_latency_ms");
-    if (!read.is_final && budget.count() == 0) return;
+    if (!read.is_final && budget.count() == 0 && !history_.deadline) return;
     for (const auto& [value, number] : adds_) {
       const Operation& add = operations_[number];
       if (add.outcome() != Outcome::ok || seen.contains(value)) continue;
       const std::string lacks = "lacks " + value.brief() + ", which " + add.node;
       if (read.is_final) return report("delivery", index, lacks + " acknowledged", {number});
-      if (read.called - add.called <= budget) continue;
+      if (read.called > history_.deadline_of(add)) {
+        return report("delivery", index, lacks + " acknowledged, " + history_.deadline_text(),
+                      {number});
+      }
+      if (budget.count() == 0 || read.called - add.called <= budget) continue;
       return report(latency_budget.name, index,
                     lacks + " was given over " + settings_.text("max_latency_ms") + " ms earlier",
                     {number});
@@ -92,6 +97,7 @@ class SetChecker {
 
   const SetNames& names_;
   const Settings& settings_;
+  const History& history_;
   const std::vector<Operation>& operations_;
   std::map<Json, std::size_t> adds_;  // by value: the first request that may have added it
   std::optional<std::pair<std::size_t, std::set<Json>>> first_final_;

@@ -28,7 +28,8 @@ Settings::Settings(const std::vector<Setting>& own)
            {"max_latency_ms", "0"}, {"max_stored_bytes", "0"}, {"ordered", "0"},
            {"aimed", "1"},          {"extra_nodes", "0"},      {"calm", "0"},
            {"exclusive", "none"},   {"apart_ms", "0"},         {"episodes", "0"},
-           {"flood", "1100"},       {"calm_below", "1000000"}, {"serve_each_type", "0"}} {
+           {"flood", "1100"},       {"calm_below", "1000000"}, {"serve_each_type", "0"},
+           {"steady", "0"},         {"idle_seconds", "0"},     {"deadline_ms", "0"}} {
   for (const Setting& setting : own) {
     const auto found = std::ranges::find(all_, setting.name, &Setting::name);
     (found == all_.end() ? all_.emplace_back() : *found) = setting;

@@ -4,6 +4,7 @@ import type { Event } from "../engine/events.ts";
 import type { Recording } from "../playground/recording.ts";
 import { seconds } from "../playground/systems/system.ts";
 import type { Failure } from "./check.ts";
+import { costTable } from "./cost.ts";
 import { button, element } from "./dom.ts";
 import type { Explanation } from "./explanation.ts";
 import type { Workspace } from "./workspace.ts";
@@ -166,6 +167,10 @@ export class Report {
   async showLateWarnings(warnings: Promise<Failure[]>, workspace: Workspace): Promise<void> {
     const placeholder = this.#warning.appendChild(new Text());
     placeholder.replaceWith(...(await warnings).map((warning) => described(warning, workspace)));
+  }
+
+  showCost(output: string, ours: string[]): void {
+    this.#explanation.append(costTable(output, ours) ?? "");
   }
 
   showRemark(text: string): void {

@@ -47,11 +47,30 @@ void check_photo(const History& history, const Json& photo, std::size_t shop, st
   if (copies(fullest) > copies(shop)) report(copies(shop) == 0 ? "ordered" : "printed-once", made);
 }
 
+/// Reports the first read of the printer that lacks a print which was due before that read.
+void check_deadlines(const History& history, Violations& found) {
+  const std::vector<Operation>& all = history.operations;
+  for (std::size_t read = 0; history.deadline && read < all.size(); ++read) {
+    if (all[read].node != "n2" || all[read].is_final || all[read].outcome() != Outcome::ok)
+      continue;
+    const std::vector<Json>& photos = all[read].reply["photos"].items();
+    std::multiset<Json> prints(photos.begin(), photos.end());
+    for (std::size_t i = 0; i < read; ++i) {
+      const bool is_order = all[i].request.type() == "order" && all[i].outcome() == Outcome::ok;
+      if (!is_order || all[read].called <= history.deadline_of(all[i])) continue;
+      if (prints.extract(all[i].request["photo"])) continue;
+      const std::string what = all[i].name() + " was still not printed " + history.deadline_text();
+      return found.push_back({"printed", what, *all[read].returned, {i, read}});
+    }
+  }
+}
+
 Violations check(const Settings& settings, const History& history) {
   const auto shop = final_read(history, "n1");
   const auto printer = final_read(history, "n2");
   Violations found;
   check_stays_listed(history, "n2", "photos", "printed", found);
+  check_deadlines(history, found);
   if (!shop || !printer) return found;
   std::set<Json> photos;
   for (const Operation& one : history.operations) {

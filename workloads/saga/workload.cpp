@@ -76,9 +76,30 @@ void check_member(const History& history, const std::vector<std::size_t>& orders
   found.back().operations.push_back(last);
 }
 
+/// An order is late if the first message that the printer got for it was sent after its deadline.
+void check_deadlines(const History& history, Violations& found) {
+  if (!history.deadline) return;
+  std::map<Json, core::Instant> sent_at;  // by order
+  for (const Sent& sent : history.sent) {
+    if (sent.to == "n3" && sent.has_arrived) sent_at.emplace(sent.body["order"], sent.at);
+  }
+  for (std::size_t i = 0; i < history.operations.size(); ++i) {
+    const Operation& order = history.operations[i];
+    const core::Instant deadline = history.deadline_of(order);
+    const core::Instant at = sent_at.emplace(order.request["order"], history.end).first->second;
+    if (order.reply["accepted"] != true || at <= deadline) continue;
+    const std::string what = " was accepted, but had not reached the printer ";
+    found.push_back({"as-told",
+                     order.name() + what + history.deadline_text(),
+                     deadline + core::Duration(1),
+                     {i}});
+  }
+}
+
 Violations check(const Settings& settings, const History& history) {
   const auto last = final_read(history, "n2");
   Violations found;
+  check_deadlines(history, found);
   if (!last || !history.views.contains("n3")) return found;
   std::map<Json, std::vector<std::size_t>> members;
   for (std::size_t i = 0; i < history.operations.size(); ++i) {
@@ -126,6 +147,7 @@ Workload define() {
        .generate = generate,
        .check = check,
        .reads_views = true,
+       .reads_messages = true,
        .services = [](lab::Protocol& protocol) { protocol.add<Printer>("printer"); }},
       {"credits"});
 }

@@ -78,11 +78,27 @@ void check_last_order(const History& history, std::size_t index, const Operation
                  {index}}));
 }
 
+/// Reports the first read that lists an order as prepared after that order's deadline.
+void check_deadlines(const History& history, Violations& found) {
+  const std::vector<Operation>& all = history.operations;
+  for (std::size_t read = 0; history.deadline && read < all.size(); ++read) {
+    for (std::size_t i = 0; !all[read].is_final && i < read; ++i) {
+      const Json& order = all[i].request["order"];
+      if (all[i].request.type() != "order" || !lists(all[read], "prepared", order)) continue;
+      if (all[read].called <= history.deadline_of(all[i])) continue;
+      const std::string what = "order " + order.dump() + " was still prepared at " +
+                               all[read].node + " " + history.deadline_text();
+      return found.push_back({"resolved", what, *all[read].returned, {i, read}});
+    }
+  }
+}
+
 Violations check(const Settings& settings, const History& history) {
   const auto credits = final_read(history, "n2");
   const auto stock = final_read(history, "n3");
   Violations found;
   for (const char* at : {"n2", "n3"}) check_stays_listed(history, at, "committed", "atomic", found);
+  check_deadlines(history, found);
   for (std::size_t i = 0; credits && stock && i < history.operations.size(); ++i) {
     const Operation& order = history.operations[i];
     if (order.request.type() != "order") continue;

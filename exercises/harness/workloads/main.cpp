@@ -2,6 +2,7 @@
 //
 //   PROGRAM --workload NAME sim|replay ...   with the flags of child/asked.hpp
 //   PROGRAM --workload NAME faults           the declared faults and their sweep, as JSON
+//   PROGRAM --workload NAME cost             what the protocol costs in one run without faults
 //   PROGRAM --workload NAME core             the linked protocol as a process (lib/node/README.md)
 //
 // `--mine NAME`, `--stage NAME`, `--suspect LINE` and `--set NAME=VALUE` may precede the command.
@@ -21,6 +22,7 @@
 #include "answer_options.hpp"
 #include "child/answer_lines.hpp"
 #include "child/asked.hpp"
+#include "generic/cost.hpp"
 #include "generic/custom.hpp"
 #include "generic/endpoints.hpp"
 #include "generic/program.hpp"
@@ -141,6 +143,12 @@ int simulate(generic::Subject subject, const Prefix& prefix, child::Asked& asked
     const auto statement = generic::statement_of(subject.workload, *settings);
     if (!statement) return reject(statement.error());
     std::printf("%s\n", statement->dump().c_str());
+    return sim::exit_good;
+  }
+  if (asked.words.size() > 1 && asked.words[1] == std::string_view("cost")) {
+    const auto cost = generic::cost_of(subject, given);
+    if (!cost) return reject(cost.error());
+    std::fputs(cost->c_str(), stdout);
     return sim::exit_good;
   }
   sim::Program program = generic::program_of(subject, prefix.presets);

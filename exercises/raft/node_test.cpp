@@ -382,17 +382,26 @@ TEST_F(Step3, SurvivesDuplicateReplies) {
 }
 
 TEST_F(Step3, AReelectedLeaderStartsWithNoAcknowledgments) {
-  const Term first = elect();
+  elect();
   for (const char* text : {"a", "b", "c"}) write(text);
   follow(2, {}, {entry(1, "a"), entry(1, "b"), entry(1, "c")});
   const Log log{entry(2, "w"), entry(2, "x"), entry(2, "y"), entry(2, "z")};
   append({{2}, 0, {0}, log, 0});
   elect();
-  receive(3, Appended{first, 3});
   require_catch_up(2, {log[0]}, log,
                    "In term 1, node 2 acknowledged entries that were replaced in term 2.");
-  if (HasFailure()) return;
-  require_catch_up(3, {log[0]}, log, "Node 3's reply from term 1 arrived only in term 3.");
+}
+
+TEST_F(Step3, ALeaderChecksTheTermOfEachReply) {
+  const Term first = elect();
+  for (const char* text : {"a", "b", "c"}) write(text);
+  const Log log{entry(2, "w"), entry(2, "x"), entry(2, "y"), entry(2, "z")};
+  append({{2}, 0, {0}, log, 0});
+  elect();
+  receive(3, Appended{first, 3});
+  require_catch_up(3, {log[0]}, log,
+                   "A leader must ignore a reply from an earlier term.\n"
+                   "Node 3's reply from term 1 arrived only in term 3.");
 }
 
 // ---- Step 4: commit -----------------------------------------------------------------------------

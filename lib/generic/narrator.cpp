@@ -27,8 +27,7 @@ std::string time_text(core::Instant at) {
 }
 
 bool fits_in(std::size_t rows, const std::string& text) {
-  const std::vector<std::string> needed = rows_of(text);
-  return needed.size() <= rows && needed.back().size() + needed.size() <= columns + 1;
+  return rows_of(text).size() <= rows;
 }
 
 /// How much of a message is shown.
@@ -61,6 +60,7 @@ class Wording {
   Wording(const Trace& trace, std::vector<Cause> chosen)
       : steps_(trace.steps),
         names_(trace.roles, trace.has_first_names),
+        rejected_(trace.rejected),
         chosen_(std::move(chosen)) {
     std::ranges::sort(chosen_, {},
                       [&](const Cause& one) { return std::pair(steps_[one.step].at, one.step); });
@@ -68,10 +68,14 @@ class Wording {
       const Step& step = steps_[cause.step];
       if (step.kind == Step::Kind::message && step.trigger) {
         received_.emplace(*step.trigger, step.body);
+        followed_.insert({*step.trigger, step.trigger_action});
       }
       if (step.kind == Step::Kind::timer && step.has_stale_clock) {
         interrupted_timers_.emplace(*step.pause, step.body);
       }
+    }
+    for (const std::size_t operation : trace.run.violations.front().operations) {
+      cited_.insert(trace.run.keys.at(operation));
     }
   }
 
@@ -110,25 +114,66 @@ class Wording {
              step.text.substr(step.node.size());
     }
     if (!step.is_handler()) return names_.in(step.text);
-    std::string text;
-    for (const Detail& detail : details) {
-      text = subject + input_of(cause, detail) + effects_of(cause.step, detail);
-      if (cause.is_ignored) text += std::string("; ") + unchanged;
-      if (fits_in(2, text)) break;
-    }
+    std::string text = handler_text(subject, cause);
     if (step.kind == Step::Kind::start) return text;
     // Changes get a row of their own only where nothing else tells what happened.
     const bool needs_changes = std::ranges::none_of(step.actions, is_output);
     const std::size_t rows = needs_changes ? 2 : rows_of(text).size();
-    const char* separator = "; now ";
+    bool is_first = true;
     for (const Change& change : step.changes) {
       if (change.is_saved && !step.changes.back().is_saved) continue;  // the view tells it
-      const std::string longer = text + separator + change_text(change);
+      const std::string longer = text + (is_first ? "; " : ", ") + change_text(change, is_first);
       if (!fits_in(rows, longer)) continue;
       text = longer;
-      separator = ", ";
+      is_first = false;
     }
     return text;
+  }
+
+  /// In two rows if possible. If less detail is not enough, the outputs that the report is about
+  /// come first, and only as many other actions follow as fit.
+  std::string handler_text(const std::string& subject, const Cause& cause) const {
+    constexpr std::size_t max_others = 8;
+    const Step& step = steps_[cause.step];
+    std::vector<std::size_t> shown;
+    for (std::size_t i = 0; i < step.actions.size(); ++i) {
+      if (is_output(step.actions[i]) || changes_disk(step.actions[i])) shown.push_back(i);
+    }
+    const std::size_t total = shown.size();
+    const auto text_with = [&](const Detail& detail) {
+      return subject + input_of(cause, detail) + effects_of(cause.step, shown, detail) +
+             omitted_text(total - shown.size()) +
+             (cause.is_ignored ? std::string("; ") + unchanged : "");
+    };
+    for (const Detail& detail : details) {
+      if (fits_in(2, text_with(detail))) return text_with(detail);
+    }
+    const auto rank = [&](std::size_t action) { return rank_of({cause.step, action}); };
+    std::ranges::stable_sort(shown, {}, rank);
+    const auto essential = static_cast<std::size_t>(
+        std::ranges::count_if(shown, [&](std::size_t one) { return rank(one) != Rank::other; }));
+    shown.resize(std::min(total, essential + max_others));
+    while (shown.size() > std::max<std::size_t>(essential, 1) &&
+           !fits_in(2, text_with(details.back()))) {
+      shown.pop_back();
+    }
+    return text_with(details.back());
+  }
+
+  enum class Rank : std::uint8_t { marked, followed, other };
+
+  Rank rank_of(ActionId id) const {
+    if (id == rejected_) return Rank::marked;
+    const Json& action = steps_[id.step].actions[id.action];
+    const bool is_cited_reply =
+        action.at(0) == "reply" && cited_.contains({action.at(1).text(), action.at(2).integer()});
+    return is_cited_reply || followed_.contains(id) ? Rank::followed : Rank::other;
+  }
+
+  static std::string omitted_text(std::size_t count) {
+    if (count == 0) return "";
+    return " (and " + std::to_string(count) +
+           (count == 1 ? " other message or save)" : " other messages or saves)");
   }
 
   /// What the diagram says beside the step's arrows.
@@ -142,17 +187,19 @@ class Wording {
     if (cause.is_ignored) add(unchanged);
     const bool draws_save =
         !step.places.is_null() && std::ranges::any_of(step.actions, changes_disk);
-    if (!step.changes.empty() && !draws_save) add("now " + change_text(step.changes.back()));
+    if (!step.changes.empty() && !draws_save) add(change_text(step.changes.back(), true));
     return label;
   }
 
-  static std::string change_text(const Change& change) {
-    if (change.after.is_null()) return change.path + " is unset";
-    if (!change.is_partial) return change.path + "=" + for_display(change.after).brief(4);
-    std::string text = change.path;
-    if (!change.before.items().empty()) text += " lacks " + for_display(change.before).brief(4);
-    if (!change.after.items().empty()) text += " has " + for_display(change.after).brief(4);
-    return text;
+  static std::string change_text(const Change& change, bool is_first) {
+    const std::string after = for_display(change.after).brief(4);
+    if (!change.is_partial) {
+      return (is_first ? "now " : "") + change.path +
+             (change.after.is_null() ? " is unset" : "=" + after);
+    }
+    if (change.before.items().empty()) return change.path + " gained " + after;
+    return change.path + " lost " + for_display(change.before).brief(4) +
+           (change.after.items().empty() ? "" : " and gained " + after);
   }
 
   static std::string restart_text(const Step& step, const Detail& detail) {
@@ -188,16 +235,16 @@ class Wording {
     return step.is_late ? text + " (sent at " + time_text(steps_[*step.trigger].at) + ")" : text;
   }
 
-  /// Timers are left out, and a message to several nodes is one clause. A message's fields are
+  /// Of the actions in `shown`. A message to several nodes is one clause. A message's fields are
   /// shown once: where it is received, if that step is shown too.
-  std::string effects_of(std::size_t index, const Detail& detail) const {
+  std::string effects_of(std::size_t index, const std::vector<std::size_t>& shown,
+                         const Detail& detail) const {
     const Step& step = steps_[index];
     if (step.has_failed) return " and failed";
     std::string text;
     const Json* previous = nullptr;
-    for (std::size_t i = 0; i < step.actions.size(); ++i) {
+    for (const std::size_t i : shown) {
       const Json& action = step.actions[i];
-      if (!is_output(action) && !changes_disk(action)) continue;
       const std::string& name = action.at(1).text();
       const bool is_same_verb = previous != nullptr && previous->at(0) == action.at(0);
       const Json& body = body_of(action);
@@ -224,6 +271,9 @@ class Wording {
 
   const std::vector<Step>& steps_;
   Names names_;
+  std::optional<ActionId> rejected_;
+  std::set<ActionId> followed_;  // the messages that a chosen step receives
+  std::set<RequestKey> cited_;   // by the violation
   std::vector<Cause> chosen_;
   std::set<std::pair<std::size_t, Json>> received_;  // by a chosen step: the sender and the body
   std::map<std::size_t, Json> interrupted_timers_;   // by the pause

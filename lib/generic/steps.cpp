@@ -196,7 +196,9 @@ class Listener final : public Recorder {
     Recorder::on_node_down(at, id);
     const std::string name = node_name(id.value);
     nodes_[name].crash = steps_.size();
-    nodes_[name].pause.reset();
+    if (const auto pause = std::exchange(nodes_[name].pause, {}); pause && pause->index) {
+      end_fault(*pause->index, at);
+    }
     losses_.note_down(name);
     steps_.push_back({at, Step::Kind::fault, name, name + " crashed"});
     steps_.back().is_crash = true;
@@ -220,6 +222,7 @@ class Listener final : public Recorder {
       if (pause->inside) return;  // it begins when the node next wakes up
       nodes_[step.node].pause->index = steps_.size();
     }
+    if (step.until) timed_faults_.emplace(steps_.size(), line.action);
     steps_.push_back(std::move(step));
   }
   void on_heal(core::Instant at, std::span<const core::NodeId> nodes) override {
@@ -227,12 +230,12 @@ class Listener final : public Recorder {
     const bool are_all = nodes.size() == trace_.roles.size();
     losses_.note_heal(at, are_all);
     steps_.push_back({.at = at, .text = "the faults ended" + (are_all ? "" : reachable)});
+    for (const auto& [index, fault] : timed_faults_) end_fault(index, at);
     for (const core::NodeId id : nodes) {
       std::optional<Pause>& pause = nodes_[node_name(id.value)].pause;
       if (!pause || pause->resumed) continue;
       pause->step.until = std::min(*pause->step.until, at);
       pause->healed = at;
-      if (pause->index) steps_[*pause->index].until = pause->step.until;
     }
   }
 
@@ -289,6 +292,14 @@ class Listener final : public Recorder {
     std::optional<Pause> pause;
     core::Duration clock_lag{};  // of its clock behind the run's, at its latest step
   };
+
+  /// Gives the fault of that step its real length, if it is still in effect.
+  void end_fault(std::size_t index, core::Instant at) {
+    Step& step = steps_[index];
+    if (step.until <= at) return;
+    step.until = at;
+    step.text = sim::sentence_of(sim::cut_short(timed_faults_.at(index), at - step.at));
+  }
 
   /// Equal messages cannot be told apart, so the latest that has not arrived counts as this one.
   /// Also returns whether all of them had arrived.
@@ -384,6 +395,7 @@ class Listener final : public Recorder {
   std::map<Message, std::vector<ActionId>> sent_;
   std::map<std::string, Node> nodes_;
   Losses losses_;
+  std::map<std::size_t, sim::Action> timed_faults_;  // by step, except pauses inside a handler
   std::set<RequestKey> awaited_;  // the requests whose clients are still waiting
   std::map<std::pair<std::uint32_t, core::RequestId>, Call> calls_;            // by client
   std::map<std::pair<std::uint32_t, std::uint64_t>, std::uint32_t> attempts_;  // by client and ID

@@ -46,7 +46,8 @@ Account account_of_plan(const Failure& failure) {
     const bool happened = has_died(failure.result)
                               ? !std::holds_alternative<Heal>(line.action)
                               : line.at <= core::Instant(failure.result.simulated);
-    if (happened) account.events.push_back(timed(line.at, sentence_of(line.action)));
+    if (!happened) continue;
+    account.events.push_back(timed(line.at, sentence_of(as_run(line, failure.plan.lines).action)));
   }
   return account;
 }

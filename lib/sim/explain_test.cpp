@@ -9,6 +9,7 @@
 #include "sim/campaign_progress.hpp"
 #include "sim/prints.hpp"
 #include "sim/report.hpp"
+#include "sim/sentences.hpp"
 
 namespace sim {
 namespace {
@@ -198,6 +199,32 @@ TEST_F(ExplainTest, TheTextAndThePictureOmitTheSameWholeEvents) {
   EXPECT_TRUE(json.contains("\"earlier\":" + std::to_string(omitted) + ","));
   for (int event = omitted; event < 50; ++event)
     EXPECT_TRUE(json.contains("\"event\":" + std::to_string(event) + ","));
+}
+
+TEST_F(ExplainTest, WrapsALongEventInsteadOfClippingIt) {
+  program_.narrate = [](const Plan&, const Finding& finding) {
+    Report report;
+    const std::string text = std::string(90, 'a') + " " + std::string(150, 'b') + " the reply";
+    report.events = {{core::Instant(std::chrono::seconds(1'200)), text}};
+    return report.account(finding, {});
+  };
+  const std::string text = explained([](const Plan&) { return violation("no-loss", 50); });
+  EXPECT_TRUE(text.contains("b the reply\n")) << text;
+  EXPECT_FALSE(text.contains("...")) << text;
+}
+
+TEST(Sentences, DescribeWhatAFaultDid) {
+  using std::chrono::milliseconds;
+  const core::NodeId n2{2};
+  EXPECT_EQ(sentence_of(Bridge{{n2, {3}}, n2, milliseconds(783)}),
+            "a partition separated node 3 from all other nodes except node 2 for 783 ms");
+  EXPECT_EQ(sentence_of(ClockJump{n2, milliseconds(-60'000)}),
+            "node 2's wall clock jumped 60 s back");
+  EXPECT_EQ(sentence_of(Loss{300'000, milliseconds(20)}),
+            "for 20 ms, the network dropped each message with a probability of 30.0%");
+  const Line pause{core::Instant(milliseconds(100)), 1, Pause{n2, false, milliseconds(900)}};
+  const Line heal{core::Instant(milliseconds(400)), 2, Heal{{n2}}};
+  EXPECT_EQ(sentence_of(as_run(pause, {pause, heal}).action), "node 2 was paused for 300 ms");
 }
 
 TEST(Report, SaysGoesWrongOnlyOfTheRejectedOutput) {

@@ -251,6 +251,23 @@ std::string print(const Line& line) {
   return out + print(line.action);
 }
 
+Action cut_short(Action action, core::Duration limit) {
+  const auto shorten = [&](auto& fault) {
+    if constexpr (requires { fault.lasts; }) fault.lasts = std::min(fault.lasts, limit);
+    if constexpr (requires { fault.down; }) fault.down = std::min(fault.down, limit);
+  };
+  std::visit(shorten, action);
+  return action;
+}
+
+Line as_run(Line line, const std::vector<Line>& lines) {
+  const auto heal = std::find_if(lines.rbegin(), lines.rend(), [](const Line& one) {
+    return std::holds_alternative<Heal>(one.action);
+  });
+  if (heal != lines.rend()) line.action = cut_short(std::move(line.action), heal->at - line.at);
+  return line;
+}
+
 std::string print(const Plan& plan) {
   std::string out(first_line);
   out += "\nsystem " + plan.system + "\nseed " + std::to_string(plan.seed) + "\n" + plan.options +

@@ -195,6 +195,12 @@ struct Plan {
   std::vector<Line> lines;  // by time; the last is a heal or an end
 };
 
+/// `action`, with its length limited to `limit`.
+Action cut_short(Action action, core::Duration limit);
+
+/// `line` as it takes effect in a run of `lines`, whose heal ends every fault.
+Line as_run(Line line, const std::vector<Line>& lines);
+
 /// The plan as text.
 std::string print(const Plan& plan);
 

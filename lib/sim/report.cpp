@@ -23,6 +23,12 @@ std::uint32_t number_in(const std::string& id, char prefix) {
   return id.starts_with(prefix) ? from_text<std::uint32_t>(id.substr(1)).value_or(0) : 0;
 }
 
+/// Of the UTF-8 character that the byte at `index` belongs to.
+std::size_t start_of_character(const std::string& text, std::size_t index) {
+  while (index > 0 && (static_cast<unsigned char>(text[index]) & 0xC0) == 0x80) --index;
+  return index;
+}
+
 /// A name such as "c1" or "leader_commit" stays in lowercase.
 std::string capitalized(std::string text) {
   constexpr std::string_view lowercase = "abcdefghijklmnopqrstuvwxyz";
@@ -113,8 +119,8 @@ std::string time_json(std::optional<core::Instant> at) {
   return at ? std::to_string(at->time_since_epoch().count()) : "null";
 }
 
-std::string label_json(const std::string& label) {
-  return wire::json_quoted(clipped(label, max_label));
+std::string label_json(const std::string& label, bool is_marked = false) {
+  return wire::json_quoted(is_marked ? label : clipped(label, max_label));
 }
 
 std::string event_json(const Moment& event) {
@@ -134,7 +140,7 @@ std::string arrow_json(const Arrow& arrow, std::size_t event, OutputId rejected)
   return object_of({{"event", std::to_string(event)},
                     {"from", wire::json_quoted(arrow.from)},
                     {"to", wire::json_quoted(arrow.to)},
-                    {"label", label_json(arrow.label)},
+                    {"label", label_json(arrow.label, arrow.shows(rejected))},
                     {"place", wire::json_quoted(place_of(arrow, rejected))},
                     {"rejected", arrow.shows(rejected) ? "true" : "false"},
                     {"sent", time_json(arrow.sent)},
@@ -176,20 +182,26 @@ std::string client_name(ClientId client) {
 }
 
 std::vector<std::string> rows_of(const std::string& text) {
-  const std::size_t space = text.rfind(' ', event_columns);
-  if (text.size() <= event_columns || space == std::string::npos) return {text};
-  const std::size_t clause = text.rfind("; ", event_columns - 1);
-  const bool fits = clause != std::string::npos && text.size() - clause < event_columns;
-  const std::size_t cut = fits ? clause + 1 : space;
-  return {text.substr(0, cut), text.substr(cut)};
+  constexpr std::size_t max_rows = 5;
+  std::vector<std::string> rows{text};
+  // A further row begins with a space, and is indented by one more.
+  for (std::size_t width = event_columns; rows.size() < max_rows && rows.back().size() > width;
+       width = event_columns - 1) {
+    const std::string row = rows.back();
+    const std::size_t clause = row.rfind("; ", width - 1);
+    const bool rest_fits = clause != std::string::npos && row.size() - clause < event_columns;
+    std::size_t cut = rest_fits ? clause + 1 : row.rfind(' ', width);
+    if (cut == 0 || cut == std::string::npos) cut = start_of_character(row, width);
+    rows.back().resize(cut);
+    rows.push_back((row[cut] == ' ' ? "" : " ") + row.substr(cut));
+  }
+  return rows;
 }
 
 std::string clipped(std::string text, std::size_t columns) {
   std::ranges::replace(text, '\n', ' ');
   if (text.size() <= columns) return text;
-  std::size_t end = columns - 3;
-  while (end > 0 && (static_cast<unsigned char>(text[end]) & 0xC0) == 0x80) --end;  // inside UTF-8
-  return text.substr(0, end) + "...";
+  return text.substr(0, start_of_character(text, columns - 3)) + "...";
 }
 
 void Report::mark(const Evidence& evidence, core::Instant at, const std::vector<Moment>& unlisted) {
@@ -255,7 +267,7 @@ std::string Report::json(const Finding& finding, core::Instant at) const {
                   {"promise", wire::json_quoted(finding.checker)},
                   {"at", time_json(at)},
                   {"cause", report.cause ? std::to_string(*report.cause) : "-1"},
-                  {"cause_label", label_json(cause_label)},
+                  {"cause_label", wire::json_quoted(cause_label)},
                   {"cause_at", time_json(report.cause ? events[*report.cause].at : at)},
                   {"actors", array_of(lanes_of(report))},
                   {"names", object_of(all_names)},
@@ -278,7 +290,9 @@ Account Report::account(const Finding& finding, core::Instant at) const {
     const Moment& event = report.events[i];
     const std::vector<std::string> rows = rows_of(event.text);
     account.events.push_back(timed(event.at, rows.front()));
-    if (rows.size() > 1) account.events.push_back({event.at, indent + " " + rows.back()});
+    for (std::size_t row = 1; row < rows.size(); ++row) {
+      account.events.push_back({event.at, indent + " " + rows[row]});
+    }
     if (i != report.cause) continue;
     for (const std::string& row : rows_of("^ " + mark_text(rejected))) {
       account.events.push_back({event.at, indent + row});

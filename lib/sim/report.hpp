@@ -99,7 +99,7 @@ inline std::string id_of(ClientId client) {
 inline constexpr std::uint32_t max_named_clients = 10;
 std::string client_name(ClientId client);
 
-/// A sentence as the terminal shows it after its time: in one row, or two if it is long.
+/// A sentence as the terminal shows it after its time: in up to five rows.
 inline constexpr std::size_t event_columns = 90;
 inline constexpr const char* continuation_indent = "          ";  // before an event's further rows
 std::vector<std::string> rows_of(const std::string& text);

@@ -1,5 +1,7 @@
 #include "sim/sentences.hpp"
 
+#include <chrono>
+
 #include "sim/node_names.hpp"
 
 namespace sim {
@@ -10,13 +12,22 @@ struct Wording {
 
   static Words name(core::NodeId id) { return node_list({id}); }
   static Words name(ClientId id) { return "client " + std::to_string(id.value); }
-  static Words length(core::Duration time) { return std::to_string(time.count() / 1'000) + " ms"; }
+  static Words length(core::Duration time) {
+    const std::int64_t ms = time / std::chrono::milliseconds(1);
+    if (ms >= 10'000) return std::to_string((ms + 500) / 1'000) + " s";
+    return ms == 0 ? "less than 1 ms" : std::to_string(ms) + " ms";
+  }
   static Words lasting(core::Duration time) { return " for " + length(time); }
   static Words percent(std::int64_t ppm) {
+    if (ppm < 1'000) return "less than 0.1%";
     return std::to_string(ppm / 10'000) + "." + std::to_string(ppm / 1'000 % 10) + "%";
   }
-  static Words network(const Words& verb, std::uint32_t ppm) {
-    return "the network " + verb + " " + percent(ppm) + " of messages";
+  /// The rate is a probability, so a run with few messages can be far from it.
+  static Words network(const Words& verb, const auto& fault, const Words& extent = "") {
+    const bool is_certain = fault.ppm >= 1'000'000;
+    return "for " + length(fault.lasts) + ", the network " + verb +
+           (is_certain ? " every message" : " each message") + extent +
+           (is_certain ? "" : " with a probability of " + percent(fault.ppm));
   }
 
   static Words of(const Ask& a) { return name(a.client) + " requested " + a.work; }
@@ -30,7 +41,8 @@ struct Wording {
            (a.ppm < 0 ? percent(-a.ppm) + " slow" : percent(a.ppm) + " fast");
   }
   static Words of(const ClockJump& a) {
-    return name(a.node) + "'s wall clock jumped by " + length(a.by);
+    return name(a.node) + "'s wall clock jumped " + length(std::chrono::abs(a.by)) +
+           (a.by < core::Duration(0) ? " back" : " ahead");
   }
   static Words of(const BitFlip& a) {
     return name(a.node) + " lost power, and a bit flipped on its disk";
@@ -55,22 +67,24 @@ struct Wording {
   static Words of(const ClientPause& a) {
     return name(a.client) + " was paused" + lasting(a.lasts);
   }
-  static Words of(const Loss& a) { return network("dropped", a.ppm) + lasting(a.lasts); }
-  static Words of(const Duplicate& a) { return network("duplicated", a.ppm) + lasting(a.lasts); }
-  static Words of(const Reorder& a) {
-    return network("delayed", a.ppm) + " (by up to " + length(a.delay) + ")" + lasting(a.lasts);
-  }
+  static Words of(const Loss& a) { return network("dropped", a); }
+  static Words of(const Duplicate& a) { return network("duplicated", a); }
+  static Words of(const Reorder& a) { return network("delayed", a, " by up to " + length(a.delay)); }
   static Words of(const Partition& a) {
     return "a partition separated " + node_list(a.left) + " from the other nodes" +
            lasting(a.lasts);
   }
   static Words of(const OneWay& a) {
     return name(a.node) +
-           (a.hears ? " could receive but not send" : " could send but not receive") +
+           (a.hears ? " could receive but not send" : " could send but not receive") + " messages" +
            lasting(a.lasts);
   }
   static Words of(const Bridge& a) {
-    return of(Partition{a.left, a.lasts}) + "; " + name(a.middle) + " reached all";
+    std::vector<core::NodeId> side = a.left;
+    std::erase(side, a.middle);
+    if (side.empty()) return "a planned partition separated no nodes";
+    return "a partition separated " + node_list(side) + " from all other nodes except " +
+           name(a.middle) + lasting(a.lasts);
   }
   static Words of(const LostDisk& a) {
     return name(a.node) + " lost its disk and was down" + lasting(a.down);
@@ -94,8 +108,8 @@ struct Wording {
   static Words of(const FireTimer& a) { return name(a.node) + "'s timer fired early"; }
   static Words of(const EndRun&) { return "the run ended"; }
   static Words of(const Heal& a) {
-    return "faults ended; clients sent new requests and could reach " + node_list(a.nodes) +
-           (a.rest_sends.value_or(false) ? "; the rest only sent" : "");
+    return "the faults ended; clients sent new requests and could reach " + node_list(a.nodes) +
+           (a.rest_sends.value_or(false) ? "; any other node could send but not receive" : "");
   }
 };
 
@@ -119,8 +133,8 @@ std::string sentence_of(const Action& action) {
 }
 
 TimedEvent timed(core::Instant at, const std::string& sentence) {
-  const std::string time = seconds(at);
-  return {at, time.substr(0, time.find('.') + 4) + "s  " + sentence};
+  constexpr std::size_t width = 7;  // also from 1,000 s on, so that the sentence keeps its space
+  return {at, seconds(at).substr(0, width) + "s  " + sentence};
 }
 
 }  // namespace sim

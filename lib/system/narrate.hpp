@@ -38,7 +38,7 @@ class Listener final : public sim::Observer<Core, Client> {
   void on_node_down(core::Instant at, core::NodeId node) override {
     narrator_.note({at, sim::node_list({node}) + " crashed", Kind::crash, {}, sim::id_of(node)});
   }
-  void on_fault(core::Instant at, const sim::Line& line) override {
+  void on_fault_as_run(core::Instant at, const sim::Line& line) override {
     if (std::holds_alternative<sim::Crash>(line.action)) return;  // noted when it takes effect
     std::string sentence = sim::sentence_of(line.action);
     std::string lane;

@@ -48,7 +48,7 @@ MISTAKES = [
     ("VotesOnlyForAnUpToDateLog", "candidate.last_log_term,", "self.log[-1].term,"),
     ("BacksUpUntilTheLogsMatch", "self.next_index[sender] = reply.conflict_index", "return"),
     ("DoesNotResendAcknowledgedEntries", "reply.match_index + 1", "reply.match_index"),
-    ("AReelectedLeaderStartsWithNoAcknowledgments", " or reply.term != self.current_term", ""),
+    ("ALeaderChecksTheTermOfEachReply", " or reply.term != self.current_term", ""),
     ("AReelectedLeaderStartsWithNoAcknowledgments", "match_index[peer] = 0", "match_index.setdefault(peer, 0)"),
     ("CommitsOnceAMajorityHasTheEntry", "self.majority - 1", "self.majority - 2"),
     ("AFollowerCommitsOnlyVerifiedEntries", "leader_commit, index)", "leader_commit, self.last_log_index())"),

@@ -47,11 +47,20 @@ class Explanations(unittest.TestCase):
 
     def test_a_timer_that_sends_nothing(self) -> None:
         self.assertRegex(self.explain_store("Impatient"),
-                         r'Item store \(n2\): timer "release" fired; now held lacks \[7\]\n(?! +\^)')
+                         r'Item store \(n2\): timer "release" fired; held lost \[7\]\n(?! +\^)')
 
     def test_what_a_restart_forgot(self) -> None:
         text = self.explain_store("Forgetful", (750, "crash{node=2 power=false at_sync=false down=20ms}"))
         self.assertRegex(text, r"(?s)0\.750s  Item store \(n2\) crashed\n.*\(n2\) restarted without held=\[7\]")
+
+    def test_of_many_outputs_the_followed_ones_come_first_and_the_others_are_counted(self) -> None:
+        text = " ".join(self.explain_store("Impatient talkative").split())
+        self.assertRegex(text, r"got order\{order=7\} [^;]*; sent hold to Item store; replied order_ok[^(]*"
+                               r"\(and \d+ other messages or saves\)")
+
+    def test_a_fault_that_was_cut_short_has_its_real_length(self) -> None:
+        text = self.explain_store("Store", (695, "partition{left=[1] for=9s}"))
+        self.assertIn("from the other nodes for 2305 ms", " ".join(text.split()))
 
     def test_saves_show_what_changed(self) -> None:
         output = self.explain(f"{ROOT}/tests/workloads/protocols/holds.py Indexed", ORDERS, "--events")

@@ -83,9 +83,9 @@ class Shown:
             self.say(f"  step {done} of {of}\n")
 
     def report(self, step: str) -> None:
-        """A terminal shows the new step at its next tick, and a log gets a line."""
+        """A terminal shows the new step at its next tick. A log gets a line, unless the step is only a count."""
         self.step = step
-        if not self.out.isatty():
+        if not self.out.isatty() and not step.endswith("runs tried"):
             self.say(f"  {step}\n")
 
     def end(self) -> None:

@@ -231,7 +231,9 @@ class TaskTeller : public sim::Observer<C, Client> {
     replies_seen_ = 0;
   }
   void on_heal(core::Instant at, std::span<const core::NodeId>) override { story_.see_heal(at); }
-  void on_fault(core::Instant at, const sim::Line& line) override { story_.see_fault(at, line); }
+  void on_fault_as_run(core::Instant at, const sim::Line& line) override {
+    story_.see_fault(at, line);
+  }
   void on_finding(core::Instant at, const sim::Finding& finding) override {
     story_.see_finding(at, finding);
   }

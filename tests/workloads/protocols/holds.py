@@ -1,4 +1,4 @@
-"""A shop asks a store to hold items, and the store loses one. The argument names the store's class."""
+"""A shop asks a store to hold items, and the store loses one. The first argument names the store's class."""
 
 import sys
 from dataclasses import dataclass
@@ -25,6 +25,11 @@ class Heartbeat:
 
 
 @dataclass
+class Advert:
+    number: int
+
+
+@dataclass
 class OrderOk:
     pass
 
@@ -46,7 +51,7 @@ class Store(Node):
     def on_start(self) -> None:
         self.held = self.load("held", list[int], [])
 
-    def on_message(self, sender: str, message: Hold | Heartbeat) -> None:
+    def on_message(self, sender: str, message: Hold | Heartbeat | Advert) -> None:
         if isinstance(message, Hold):
             self.held.append(message.order)
             self.after_hold(message.order)
@@ -79,6 +84,13 @@ class Indexed(Impatient):
         self.save("latest", {"order": order, "context": {"caller": {"client": "c1", "id": order}}})
 
 
+class Talkative(Shop):
+    def on_request(self, caller: Caller, request: Order) -> None:
+        for number in range(30):
+            self.send("n2", Advert(number))
+        super().on_request(caller, request)
+
+
 class Fragile(Store):
     def after_hold(self, order: int) -> None:
         self.send("n1", Heartbeat())
@@ -98,4 +110,4 @@ class AllHeld(Problem):
         return f"order {lost[0]} is not held at n2" if lost else None
 
 
-run({"shop": Shop, "item_store": globals()[sys.argv[1]]}, AllHeld)
+run({"shop": Talkative if "talkative" in sys.argv else Shop, "item_store": globals()[sys.argv[1]]}, AllHeld)

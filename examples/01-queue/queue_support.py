@@ -7,6 +7,7 @@ line protocol of src/reference/any-language.md, and handles idempotency keys. Al
 import base64
 import importlib
 import json
+import math
 import os
 import random
 import shlex
@@ -143,7 +144,7 @@ class Done:
 class Refused:
     """Nothing was changed."""
 
-    reason: str  # "bad_request", "no_such_task", "stale_lease" or "not_failed"
+    reason: str  # "bad_request", "no_such_task", "stale_lease", "not_failed" or "queue_full"
 
 
 Result = Enqueued | Leased | DeadLetters | Done | Refused
@@ -240,7 +241,7 @@ class Broker:
     """The base class of a broker. Override the handlers of the commands that yours supports."""
 
     config: Config
-    incarnation: int  # counts the broker's starts
+    incarnation: int  # different at each of the broker's starts
     __host: "_Adapter"
 
     def on_enqueue(self, command: Enqueue) -> Result:
@@ -283,7 +284,7 @@ class Broker:
         result: Result = getattr(self, handler)(command)
         if not isinstance(result, Result):
             raise TypeError(f"{handler} must return a result such as Done() or Leased(...), but returned {result!r}")
-        self.__host.returned = (result, handler)
+        self.__host.on_handled(command, result, handler)
         return result
 
     def reply(self, caller: Caller, result: Result) -> None:
@@ -318,7 +319,7 @@ class Core:
     def __init__(self, config: Json, seed: int) -> None:
         self.config = config
         self.random = random.Random(seed)
-        self.incarnation = "0"  # counts the starts of the broker
+        self.incarnation = "0"  # different at each of the broker's starts
         self.mono = 0  # the monotonic clock, which is meaningless after a restart
         self.wall = 0  # the wall clock, which may jump
         self.__ready: dict[str, list[Json]] = {}
@@ -348,7 +349,13 @@ class Core:
         """`place` is the FILE:LINE that an explanation names, by default the caller's."""
         result = self.__keys.on_reply(Caller(request["session"], request["request"]), result)
         reply = {"session": request["session"], "request": request["request"], "result": result}
-        self.__emit("replies", reply, place)
+        if request["session"] not in self.__keys.closing:
+            self.__emit("replies", reply, place)
+
+    def declare_ids(self, request: Json, tasks: list[str]) -> None:
+        """Optional: names the IDs of an enqueue's tasks before they are written. Otherwise a task's idempotency key
+        goes with the first record that has its queue and payload, and requests with equal tasks arrive one by one."""
+        self.__keys.on_ids(Caller(request["session"], request["request"]), tasks)
 
     def write(self, seq: int, records: list[Json]) -> None:
         """Appends records to the log, atomically. `seq` is one more than that of the previous write.
@@ -384,7 +391,7 @@ class Core:
             self.__places = answer["places"] = {"replies": [], "writes": []}
         self.__keys.step(line["input"])
         if (timeout := self.next_timeout()) is not None:
-            answer["next_timeout"] = str(timeout)
+            answer["next_timeout"] = str(math.ceil(timeout))
         if "show" in line:
             answer["queues"] = self.queue_infos()
         return answer
@@ -398,9 +405,10 @@ def _check_readable(recovered: Json) -> None:
 
 
 _KEY_RECORDS = ("key_used", "keys_forgotten")
+_Mark = str | tuple[str, str]  # what identifies a task's record: its declared ID, or else its queue and payload
 
 
-@dataclass(slots=True)
+@dataclass(slots=True, eq=False)
 class _Upload:
     """A task that a client has sent. Its repeats share this object."""
 
@@ -409,36 +417,58 @@ class _Upload:
     at: int  # by the wall clock
     task: str | None = None  # its ID, once the core has chosen one
     write: int = 0  # the seq of the write that has it
+    mark: _Mark | None = None  # only while its record may still come
+    has_keys: bool = True  # whether any new task of its request has a key
 
 
 class _Keys:
-    """Idempotency keys. This stands between a core and its host, and passes on only tasks that are not repeats."""
+    """Idempotency keys. This stands between a core and its host, and passes on only tasks that are not repeats.
+
+    A key must be in the same write as its task, but a core may reject a request, or write its tasks at any time and in
+    any order, before it replies with their IDs. So a record is recognized by a declared ID, or else by its queue and
+    payload. To keep that unambiguous, a request waits while the core has an equal task of another request, unless
+    neither request has keys. And "closed" waits for the session's enqueues, because only a reply says that no record
+    will follow.
+    """
 
     def __init__(self, core: Core) -> None:
         self.core = core
-        self.known: OrderedDict[tuple[str, str], _Upload] = OrderedDict()  # by queue and key, the oldest first
+        self.known: OrderedDict[tuple[str, str], _Upload] = OrderedDict()  # by queue and key, in the log's order
         self.expired = 0  # the number of keys that have expired, but that the log still counts
         self.durable = 0
-        self.held: list[Json] = []  # requests that wait for the outcome of an earlier request with the same key
+        self.held: list[Json] = []  # requests that wait for the outcome of an earlier request
+        self.closing: dict[str, Json] = {}  # by session: the "closed" events that wait
         self.unanswered: dict[Caller, tuple[list[_Upload], list[_Upload]]] = {}  # all its tasks, and the new ones
+        self.expected: dict[_Mark, list[_Upload]] = {}  # the new tasks whose records may still come
 
     def step(self, event: Json) -> None:
         match event["type"]:
             case "start":
-                event = event | {"recovered": self.recover(event["recovered"])}
-            case "persisted":
-                self.durable = int(event["seq"])
+                self.core.step(event | {"recovered": self.recover(event["recovered"])})
+            case "request" if event["command"]["type"] == "enqueue":
+                self.held.append(event)
             case "closed":
                 self.held = [request for request in self.held if request["session"] != event["session"]]
-                for caller in [caller for caller in self.unanswered if caller.session == event["session"]]:
-                    self.finish(caller)
-        if event["type"] == "request" and event["command"]["type"] == "enqueue":
-            self.held.append(event)
-        else:
-            self.core.step(event)
+                self.closing[event["session"]] = event
+            case "persisted":
+                self.durable = int(event["seq"])
+                self.core.step(event)
+            case _:
+                self.core.step(event)
+        while (waiting := len(self.held) + len(self.closing)) > 0:
+            self.release()
+            if len(self.held) + len(self.closing) == waiting:
+                break
+
+    def release(self) -> None:
+        """Passes on the events that need not wait any longer."""
+        busy = {caller.session for caller in self.unanswered} if self.closing else set()
+        for session in [session for session in self.closing if session not in busy]:
+            self.core.step(self.closing.pop(session))
         held, self.held = self.held, []
+        contested: set[tuple[str, str]] = set()
         for request in held:
-            self.enqueue(request, request["command"])
+            self.enqueue(request, request["command"], contested)
 
     def recover(self, recovered: Json) -> Json:
         """Returns the log without the keys."""
@@ -454,36 +484,78 @@ class _Keys:
             log.append(write | {"records": [one for one in write["records"] if one["type"] not in _KEY_RECORDS]})
         return recovered | {"log": log}
 
-    def enqueue(self, request: Json, command: Json) -> None:
-        config, now, queue = self.core.config, self.core.wall, command["queue"]
-        while self.known and next(iter(self.known.values())).at + config["key_window_ms"] * MS <= now:
-            self.expired += self.known.popitem(last=False)[1].write > 0
+    def enqueue(self, request: Json, command: Json, contested: set[tuple[str, str]]) -> None:
+        """`contested` has the queues and payloads for which earlier requests wait, so that none of them starves."""
+        self.expire()
+        queue = command["queue"]
         names = {(queue, task["key"]) for task in command["tasks"] if task["key"]}
         repeats = [self.known[name] for name in names if name in self.known]
-        if any(upload.task is None or upload.write > self.durable for upload in repeats):
+        if any(upload.mark or upload.write > self.durable for upload in repeats):
             return self.held.append(request)
-        if len(names) > len(repeats) and len(self.known) + len(names) - len(repeats) > config["max_keys"]:
+        has_keys = len(names) > len(repeats)
+        if has_keys and len(self.known) + len(names) - len(repeats) > self.core.config["max_keys"]:
             return self.core.reply(request, {"type": "refused", "reason": "too_many_keys"})
-        uploads, new, tasks = [], [], []
+        contents = {(queue, task["payload"]) for task in command["tasks"] if (queue, task["key"]) not in self.known}
+        equal = [self.expected[content][0] for content in contents if content in self.expected]
+        if contents & contested or any(has_keys or upload.has_keys for upload in equal):
+            contested |= contents
+            return self.held.append(request)
+        self.pass_on(request, command, has_keys)
+
+    def expire(self) -> None:
+        while oldest := next(iter(self.known.values()), None):
+            if oldest.at + self.core.config["key_window_ms"] * MS > self.core.wall or oldest.mark:
+                break
+            self.expired += self.known.popitem(last=False)[1].write > 0
+
+    def pass_on(self, request: Json, command: Json, has_keys: bool) -> None:
+        queue, uploads, new, tasks = command["queue"], [], [], []
         for task in command["tasks"]:
             if not (upload := self.known.get((queue, task["key"]))):
-                new.append(upload := _Upload(queue, task["key"], now))
+                upload = _Upload(queue, task["key"], self.core.wall, has_keys=has_keys)
+                self.expect(upload, (queue, task["payload"]))
+                new.append(upload)
                 tasks.append(task)
-            if upload.key:
-                self.known[queue, upload.key] = upload
+                if upload.key:
+                    self.known[queue, upload.key] = upload
             uploads.append(upload)
         self.unanswered[Caller(request["session"], request["request"])] = uploads, new
         if uploads and not new:
             return self.core.reply(request, {"type": "enqueued", "tasks": []})
         self.core.step(request | {"command": command | {"tasks": tasks}})
 
+    def expect(self, upload: _Upload, mark: _Mark | None) -> None:
+        """Replaces the upload's mark. None: its record is no longer expected."""
+        if upload.mark:
+            self.expected[upload.mark].remove(upload)
+            if not self.expected[upload.mark]:
+                del self.expected[upload.mark]
+        upload.mark = mark
+        if mark:
+            self.expected.setdefault(mark, []).append(upload)
+
+    def on_ids(self, caller: Caller, tasks: list[str]) -> None:
+        for upload, task in zip(self.unanswered.get(caller, ([], []))[1], tasks, strict=False):
+            if not upload.write:
+                self.expect(upload, task)
+
+    def upload_of(self, record: Json) -> _Upload | None:
+        if declared := self.expected.get(record["task"]):
+            return declared[-1]  # the core has withdrawn any earlier task with this ID
+        # Equal tasks of requests without keys cannot be told apart, so they stay until their replies.
+        equal = self.expected.get((record["queue"], record["payload"]))
+        return equal[0] if equal and equal[0].has_keys else None
+
     def on_write(self, seq: int, records: list[Json]) -> list[Json]:
         """Returns the keys of the tasks in this write, so that a crash keeps both or neither."""
         keys: list[Json] = []
-        unwritten = (upload for _, new in self.unanswered.values() for upload in new if upload.task is None)
-        for record, upload in zip((one for one in records if one["type"] == "task_enqueued"), unwritten, strict=False):
+        for record in records:
+            if record["type"] != "task_enqueued" or not (upload := self.upload_of(record)):
+                continue
+            self.expect(upload, None)
             upload.task, upload.write = record["task"], seq
             if upload.key:
+                self.known.move_to_end((upload.queue, upload.key))
                 keys.append({"type": "key_used", "queue": upload.queue, "key": upload.key, "task": upload.task,
                              "at": str(upload.at)})
         if keys and self.expired:
@@ -492,23 +564,18 @@ class _Keys:
         return keys
 
     def on_reply(self, caller: Caller, result: Json) -> Json:
-        """Adds the IDs of the repeats to the core's result."""
-        if caller not in self.unanswered:
-            return result
-        uploads, new = self.unanswered[caller]
-        if result["type"] == "enqueued":
-            for upload, task in zip(new, result["tasks"], strict=False):
-                upload.task = task
-            if len(new) < len(uploads):
-                result = result | {"tasks": [upload.task for upload in uploads if upload.task is not None]}
-        self.finish(caller)
-        return result
-
-    def finish(self, caller: Caller) -> None:
-        """Frees the keys of tasks that were not stored, so that a retry can store them."""
-        for upload in self.unanswered.pop(caller)[1]:
-            if upload.task is None:
+        """Adds the IDs of the repeats to the core's result, and frees the keys of tasks that were not stored."""
+        uploads, new = self.unanswered.pop(caller, ([], []))
+        tasks = result["tasks"] if result["type"] == "enqueued" else []
+        for index, upload in enumerate(new):
+            self.expect(upload, None)
+            if index < len(tasks):
+                upload.task = tasks[index]
+            elif not upload.write:
                 self.known.pop((upload.queue, upload.key), None)
+        if result["type"] != "enqueued" or len(new) == len(uploads):
+            return result
+        return result | {"tasks": [upload.task for upload in uploads if upload.task is not None]}
 
 
 def _caller() -> str:
@@ -527,6 +594,14 @@ _NAMES = {
 }
 _KINDS = {name: kind for kind, name in _NAMES.items()}
 _TIMES = ("at", "expires_at", "enqueued_at")
+
+
+def _own_class(item: object) -> Any:
+    """The item's class, or its base class in this file. The fields that a subclass adds are not sent or saved."""
+    for kind in type(item).__mro__:
+        if kind.__module__ == __name__:
+            return kind
+    return type(item)
 
 
 def _decode(kind: Any, wire: Json) -> Any:
@@ -569,7 +644,7 @@ class _Counts:
             counts[state] -= 1
         else:
             return
-        state = _STATE_AFTER[type(record)]
+        state = _STATE_AFTER[_own_class(record)]
         counts[state] += 1
         due = record.at + record.delay_ms if isinstance(record, TaskEnqueued | TaskReturned) else now
         counts["delayed"] = min(counts["delayed"] + (due > now), counts["pending"])  # an estimate until the next scan
@@ -599,17 +674,19 @@ class _Adapter(Core):
         self.waiting: set[Caller] = set()
         self.gone: set[Caller] = set()
         self.made_up_tokens = 0
+        self.asked: tuple[Command, Json] | None = None  # in this step, and by which request
         self.returned: tuple[Result, str] | None = None  # in this step, and by which handler
         self.counts = _Counts()
 
     def step(self, event: Json) -> None:
-        self.returned = None
+        self.asked = self.returned = None
         match event["type"]:
             case "start":
                 self.start(event["recovered"])
             case "request" if kind := _KINDS.get(event["command"]["type"]):
                 self.waiting.add(caller := Caller(event["session"], event["request"]))
-                self.broker.on_request(caller, _decode(kind, event["command"]))
+                self.asked = _decode(kind, event["command"]), event
+                self.broker.on_request(caller, self.asked[0])
             case "request":
                 self.reply(event, self.encode(Refused("bad_request")))
             case "persisted":
@@ -633,6 +710,12 @@ class _Adapter(Core):
     def queue_infos(self) -> list[Json]:
         return self.counts.infos(self.wall / MS)
 
+    def on_handled(self, command: Command, result: Result, handler: str) -> None:
+        self.returned = result, handler
+        if isinstance(result, Enqueued) and self.asked and self.asked[0] is command:
+            if len(result.tasks) == len(self.asked[1]["command"]["tasks"]):
+                self.declare_ids(self.asked[1], [str(task) for task in result.tasks])
+
     def reply_to(self, caller: Caller, result: Result) -> None:
         if caller not in self.gone:
             place = self.line_of(self.returned[1]) if self.returned and self.returned[0] is result else None
@@ -647,8 +730,10 @@ class _Adapter(Core):
         return f"{os.path.basename(code.co_filename)}:{code.co_firstlineno}"
 
     def encode(self, item: object) -> Json:
-        wire: Json = {"type": _NAMES[type(item)]} if type(item) in _NAMES else {}
-        for name, value in vars(item).items():
+        kind = _own_class(item)
+        wire: Json = {"type": _NAMES[kind]} if kind in _NAMES else {}
+        for name in kind.__dataclass_fields__:
+            value = getattr(item, name)
             if name == "token":
                 self.made_up_tokens += 1
                 token = value or LeaseToken(int(self.incarnation), self.made_up_tokens)
@@ -657,6 +742,8 @@ class _Adapter(Core):
                 wire[name] = [str(task) if isinstance(item, Enqueued) else self.encode(task) for task in value]
             elif name == "payload":
                 wire[name] = base64.b64encode(value).decode()
+            elif name.endswith("_ms"):
+                wire[name] = math.ceil(value)
             else:
                 wire[name] = str(round(value * MS)) if name in _TIMES else str(value) if name == "task" else value
         if isinstance(item, DeadLetter):

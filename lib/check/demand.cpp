@@ -25,8 +25,7 @@ Demand::Demand(const Space& space, const std::vector<Step>& steps, bool is_plain
       steps_(steps),
       is_plain_(is_plain),
       taken_(steps.size()),
-      readers_(steps.size()),
-      has_many_readers_(steps.size()) {
+      readers_(steps.size()) {
   StateId states = 0;
   for (const Step& step : steps) {
     if (step.needs != no_state) states = std::max(states, step.needs + 1);
@@ -51,7 +50,7 @@ Demand::Demand(const Space& space, const std::vector<Step>& steps, bool is_plain
   }
   const std::vector<core::Instant> until = horizons();
   for (Index i = 0; i < steps.size(); ++i) {
-    if (!steps[i].reads) find_readers(i, until[i]);
+    if (!steps[i].reads) readers_[i] = candidates(i, until[i]);
   }
 }
 
@@ -77,23 +76,29 @@ std::vector<core::Instant> Demand::horizons() const {
   return horizons;
 }
 
-void Demand::find_readers(Index change, core::Instant horizon) {
-  const Step& step = steps_[change];
-  has_many_readers_[change] = !space_.has_hints();
+Demand::Readers Demand::candidates(Index change, core::Instant horizon) const {
   // All before this one returned before the call of `change`.
-  const auto first = std::ranges::lower_bound(returned_by_then_, step.called);
-  auto at = static_cast<std::uint64_t>(first - returned_by_then_.begin());
-  for (std::uint64_t looked_at = 0; at < needers_.size(); ++at, ++looked_at) {
-    const Index needer = needers_[at];
-    if (steps_[needer].called > horizon) return;
-    if (!is_plain_ && looked_at == most_listed) break;
+  const auto first = std::ranges::lower_bound(returned_by_then_, steps_[change].called);
+  const auto last =
+      std::ranges::upper_bound(needers_, horizon, {}, [&](Index i) { return steps_[i].called; });
+  const auto next = static_cast<std::uint64_t>(first - returned_by_then_.begin());
+  const auto end = static_cast<std::uint64_t>(last - needers_.begin());
+  return {{}, next, end, !space_.has_hints() || (!is_plain_ && end > next + most_listed)};
+}
+
+bool Demand::find_next_reader(Index change, core::Instant until) const {
+  const Step& step = steps_[change];
+  Readers& readers = readers_[change];
+  while (readers.next < readers.end && steps_[needers_[readers.next]].called <= until) {
+    const Index needer = needers_[readers.next++];
     if (needer == change) continue;
     const StateId needs = steps_[needer].needs;
     if (is_plain_ ? needs == step.leaves : space_.shows(step.operation, needs)) {
-      readers_[change].push_back(needer);
+      readers.found.push_back(needer);
+      return true;
     }
   }
-  if (at < needers_.size()) has_many_readers_[change] = true;
+  return false;
 }
 
 void Demand::take(Index operation) {
@@ -111,8 +116,10 @@ void Demand::put_back(Index operation) {
 }
 
 bool Demand::is_read(Index change, core::Instant until) const {
-  if (has_many_readers_[change]) return true;
-  for (const Index reader : readers_[change]) {
+  const Readers& readers = readers_[change];
+  if (readers.are_many) return true;
+  for (std::uint64_t i = 0; i < readers.found.size() || find_next_reader(change, until); ++i) {
+    const Index reader = readers.found[i];
     if (steps_[reader].called > until) return false;
     if (!taken_[reader]) return true;
   }

@@ -34,8 +34,18 @@ class Demand {
   core::Instant needed_until(StateId state) const { return needed_until_[state]; }
 
  private:
+  /// The needers that may find a state that shows a change. Looking into a long state takes time,
+  /// so they are examined only as far as the search asks.
+  struct Readers {
+    std::vector<Index> found;  // by time of call
+    std::uint64_t next = 0;    // needers_[next, end) are yet to be examined
+    std::uint64_t end = 0;
+    bool are_many = false;  // too many to list
+  };
+
   std::vector<core::Instant> horizons() const;
-  void find_readers(Index change, core::Instant horizon);
+  Readers candidates(Index change, core::Instant horizon) const;
+  bool find_next_reader(Index change, core::Instant until) const;
 
   const Space& space_;
   const std::vector<Step>& steps_;
@@ -43,8 +53,7 @@ class Demand {
   std::vector<bool> taken_;
   std::vector<Index> needers_;                   // by time of call
   std::vector<core::Instant> returned_by_then_;  // the last return of a needer and those before it
-  std::vector<std::vector<Index>> readers_;      // of each change, by time of call
-  std::vector<bool> has_many_readers_;           // too many to list
+  mutable std::vector<Readers> readers_;         // of each change
   std::vector<std::uint64_t> must_find_;         // of each state: operations that are not pending
   std::vector<core::Instant> needed_until_;      // of each state
   std::vector<std::uint64_t> sources_;           // of each state

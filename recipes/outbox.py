@@ -6,6 +6,7 @@ Needs outbox.sql. Explained in outbox.md. Test your changes: ./lab recipe outbox
 # ANCHOR: all
 import logging
 import sys
+import time
 from collections import Counter
 from functools import cache, partial
 
@@ -59,14 +60,10 @@ LOAD = f"SELECT id, message_id::text, key, event FROM outbox WHERE {LISTED}"
 DELETE = f"DELETE FROM outbox WHERE {LISTED}"
 
 
-@cache  # each topic is checked once
+@cache  # remembers a result, but not an exception
 def is_supported(admin: AdminClient, topic: str) -> bool:
     [reply] = admin.describe_configs([ConfigResource("topic", topic)], request_timeout=RETRY_S).values()
-    try:
-        settings = reply.result()
-    except KafkaException as error:  # for example, we may lack the right to read them
-        logging.warning("the settings of %s are unchecked: %s", topic, error)
-        return True
+    settings = reply.result()
     for name, required in REQUIRED_SETTINGS.items():
         if name in settings and settings[name].value != required:
             logging.error("%s needs %s=%s. Its events wait until you set that and restart the relay",
@@ -91,6 +88,17 @@ def relay(postgres_url: str, kafka_servers: str) -> None:
     in_flight: Counter[str] = Counter()
     acknowledged: list[int] = []
     bookmarks: dict[str, str] = {}  # the key at which each topic's next round starts
+    unchecked_until: dict[str, float] = {}  # for topics whose settings Kafka did not reveal
+
+    def may_send(topic: str) -> bool:
+        try:
+            return time.monotonic() < unchecked_until.get(topic, 0) or is_supported(admin, topic)
+        except KafkaException as error:
+            logging.warning("the settings of %s are unchecked: %s", topic, error)
+            if error.args[0].code() in (KafkaError._TIMED_OUT, KafkaError._TRANSPORT):
+                return False  # Kafka is down, so the next round asks again
+            unchecked_until[topic] = time.monotonic() + RETRY_S  # we may lack the right to read them
+            return True
 
     def on_delivery(entry: int, topic: str, error: KafkaError | None, _: Message) -> None:
         in_flight[topic] -= 1
@@ -119,7 +127,7 @@ def relay(postgres_url: str, kafka_servers: str) -> None:
     # ANCHOR: loop
     while True:
         for (topic,) in db.execute(TOPICS).fetchall():
-            if is_supported(admin, topic) and in_flight[topic] < MAX_IN_FLIGHT:
+            if may_send(topic) and in_flight[topic] < MAX_IN_FLIGHT:
                 send(topic, claim_heads(topic))
         producer.poll(0.1)  # waits for any reply, never for one particular entry
         if acknowledged:

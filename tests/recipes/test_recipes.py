@@ -97,6 +97,17 @@ class Outbox(Attacked, unittest.TestCase):
         for setting in LOSSY_SETTINGS:
             self.assertEqual(trial.log.read_text().count(f"needs {setting}="), 1)
 
+    def test_a_topic_is_checked_although_kafka_was_down_at_first(self):
+        trial = self.new_trial()
+        shop = Shop(trial)
+        shop.kafka.configure(shop.topic, "cleanup.policy", "compact")
+        shop.add("pat", 1)
+        with shop.kafka.paused():
+            shop.relay()
+            trial.eventually(lambda: "unchecked" in trial.log.read_text(), "the first check did not fail")
+        trial.eventually(lambda: "needs cleanup.policy=" in trial.log.read_text(), "the topic was not checked again")
+        self.assertEqual(shop.db.sql("SELECT count(*) FROM outbox WHERE due <= now()"), [(1,)])
+
 
 class Consumer(Attacked, unittest.TestCase):
     recipe, obvious_failure = "consumer", ("crashes", "but the total")

@@ -2,7 +2,7 @@
 # is built from its Go module. Go itself comes from the same module proxy, and is deleted afterwards.
 # shellcheck shell=bash
 
-nats_module=github.com/nats-io/nats-server/v2@v2.14.3 # Go verifies it against its checksum database
+nats_module=github.com/nats-io/nats-server/v2@v2.14.5 # Go verifies it against its checksum database
 go_version=1.26.8
 
 go_for_this_machine() { # prints Go's name for the platform, and the SHA-256 of its toolchain

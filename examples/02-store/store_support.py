@@ -218,7 +218,7 @@ class Node:
     def next_number(self) -> int:
         """A number that this node has never used, even before a restart."""
         self.__last_number += 1
-        return self.starts * 2**32 + self.__last_number
+        return self.starts % 2**21 * 2**32 + self.__last_number  # with --in-memory, `starts` is a time
 
     # ---- The line protocol ------------------------------------------------------------------------
 
@@ -278,7 +278,7 @@ def _caller() -> str:
 
 
 def _encode(item: Record | Result | Message) -> Json:
-    wire: Json = {"type": type(item).__name__.lower()} | _to_wire(item)
+    wire: Json = {"type": _own_class(item).__name__.lower()} | _to_wire(item)
     if isinstance(item, Heartbeat):
         return wire | {"leader": item.leader, "hears_majority": True, "copies": "0"}
     return wire | {"after": ""} if isinstance(item, Compare) else wire
@@ -290,11 +290,20 @@ def _to_wire(value: Any) -> Any:
             return value
         case int():
             return str(value)
-        case bytes():
+        case bytes() | bytearray():
             return base64.b64encode(value).decode()
         case dict():
             return [{"key": key, "version": _to_wire(version)} for key, version in value.items()]
-    return {name: _to_wire(field) for name, field in vars(value).items() if field is not None}
+    names = _own_class(value).__dataclass_fields__
+    return {name: _to_wire(field) for name in names if (field := getattr(value, name)) is not None}
+
+
+def _own_class(item: object) -> Any:
+    """The item's class, or its base class in this file. The fields that a subclass adds are not sent or saved."""
+    for kind in type(item).__mro__:
+        if kind.__module__ == __name__:
+            return kind
+    return type(item)
 
 
 def _version(wire: Json) -> Version:

@@ -128,7 +128,7 @@ export class Node {
 
   /** A number that this node has never used, even before a restart. */
   nextNumber(): number {
-    return this.starts * 2 ** 32 + ++this.#lastNumber;
+    return (this.starts % 2 ** 21) * 2 ** 32 + ++this.#lastNumber; // with --in-memory, `starts` is a time
   }
 
   // ---- The line protocol ------------------------------------------------------------------------

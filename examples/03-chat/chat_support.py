@@ -5,6 +5,7 @@ line protocol of src/reference/any-language.md.
 """
 
 import json
+import math
 import os
 import shlex
 import sys
@@ -213,8 +214,8 @@ class Node:
     def send_to_peer(self, node: int, message: PeerMessage) -> None:
         self.__emit("messages", {"to": node, "lane": "control", "message": _encode(message)})
 
-    def set_timer(self, delay_ms: int) -> None:
-        self.__timer_ms = self.now_ms + delay_ms
+    def set_timer(self, delay_ms: float) -> None:
+        self.__timer_ms = self.now_ms + math.ceil(delay_ms)
 
     def save(self, message: Message) -> None:
         """Starts appending a message to the disk. A crash can still lose it."""
@@ -291,12 +292,24 @@ _UNUSED_FIELDS: dict[str, Json] = {
 }
 
 
+def _own_class(item: object) -> Any:
+    """The item's class, or its base class in this file. The fields that a subclass adds are not sent or saved."""
+    for kind in type(item).__mro__:
+        if kind.__module__ == __name__:
+            return kind
+    return type(item)
+
+
 def _encode(record: object, tagged: bool = True) -> Json:
-    kind = type(record).__name__.lower()
+    own_class = _own_class(record)
+    kind = own_class.__name__.lower()
     encoded: Json = {"type": kind} if tagged else {}
-    for name, value in vars(record).items():
+    for name in own_class.__dataclass_fields__:
+        value = getattr(record, name)
         if name in _LIST_ITEMS:
             encoded[name] = [_encode(item, tagged=False) for item in value]
+        elif name == "people":
+            encoded[name] = list(value)  # the core may change its list before the step ends
         elif is_dataclass(value):
             encoded[name] = _encode(value)
         elif value is not None:

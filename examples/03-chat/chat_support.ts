@@ -122,7 +122,7 @@ export class Node {
   }
 
   setTimer(delayMs: number): void {
-    this.#timerMs = this.nowMs + delayMs;
+    this.#timerMs = this.nowMs + Math.ceil(delayMs);
   }
 
   /** Starts appending a message to the disk. A crash can still lose it. */
@@ -246,7 +246,8 @@ function declared<Item extends object>(item: Item, kind: string): Item {
     if (kind in FIELDS && !FIELDS[kind][field]) reportIgnored(kind, field);
     else kept[field] = item[field];
   }
-  return kept;
+  // The core may change its list before the step ends.
+  return "people" in kept && Array.isArray(kept.people) ? { ...kept, people: [...kept.people] } : kept;
 }
 
 const plainMessage = (message: Message): Message => declared(message, "Message");

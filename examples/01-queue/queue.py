@@ -190,4 +190,5 @@ class Queue(Core):
 if __name__ == "__main__":
     if len(sys.argv) > 1:
         print("This queue keeps its tasks in memory only. The queue in stages/4-log keeps them across restarts.")
+        sys.argv.insert(1, "--data-dir=data/queue-python-in-memory")  # a default, which a later flag overrides
     serve(Queue)

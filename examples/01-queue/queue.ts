@@ -246,5 +246,6 @@ class Queue extends Core {
 
 if (process.argv.length > 2) {
   console.log("This queue keeps its tasks in memory only. The queue in stages/4-log keeps them across restarts.");
+  process.argv.splice(2, 0, "--data-dir=data/queue-typescript-in-memory"); // a default, which a later flag overrides
 }
 serve(Queue);

@@ -46,6 +46,9 @@ class Host:
     def observe(self, sender: int, receiver: int, message: Json) -> None:
         """Called with every message that this node sends or receives."""
 
+    def start_core(self, recovered: Json, incarnation: int) -> None:
+        self.step({"type": "start", "recovered": recovered, "incarnation": str(incarnation)})
+
     def run(self) -> None:
         # Ctrl-C may kill the process at any point, because everything acknowledged is already on disk.
         signal.signal(signal.SIGINT, signal.SIG_DFL)
@@ -60,7 +63,7 @@ class Host:
         options = self.options
         self.log = Log(options.data_dir)
         recovered, incarnation = self.log.start(options)
-        self.step({"type": "start", "recovered": recovered, "incarnation": str(incarnation)})
+        self.start_core(recovered, incarnation)
         server = await HttpServer(options, [*self.routes(), ("GET", "/health", self.health)]).start()
         await self.peers.start(self.log)
         print(f"Listening on http://{options.listen}:{options.port}, "
@@ -77,15 +80,20 @@ class Host:
 
     # ANCHOR: step
     def step(self, event: Json) -> None:
-        now = {"mono": str(monotonic_us()), "wall": str(time.time_ns() // 1000)}
         try:
-            answer = self.core({"now": now, "input": event})
-            self.set_timer(answer.get("next_timeout"))
-            self.carry_out(answer["ready"])
+            while writes := self.run_core(event):
+                # The core holds back whatever depends on these writes until it gets "persisted".
+                self.log.store(writes)
+                event = {"type": "persisted", "lane": writes[-1]["lane"], "seq": writes[-1]["seq"]}
         except Exception:
             stop(f"{traceback.format_exc()}Stopping, because the core's state may be half changed.")
 
-    def carry_out(self, ready: Json) -> None:
+    def run_core(self, event: Json) -> list[Json]:
+        """Sends the core's messages and replies, and returns its writes."""
+        now = {"mono": str(monotonic_us()), "wall": str(time.time_ns() // 1000)}
+        answer = self.core({"now": now, "input": event})
+        self.set_timer(answer.get("next_timeout"))
+        ready = answer["ready"]
         for send in ready["messages"]:
             self.observe(self.options.id, send["to"], send["message"])
             self.peers.send(send["to"], send["message"])
@@ -93,10 +101,7 @@ class Host:
             client = self.waiting.pop(reply["session"], None)
             if client and not client.cancelled():
                 client.set_result(reply["result"])
-        if writes := ready["writes"]:
-            # The core holds back whatever depends on these writes until it gets "persisted".
-            self.log.store(writes)
-            self.step({"type": "persisted", "lane": writes[-1]["lane"], "seq": writes[-1]["seq"]})
+        return list(ready["writes"])
     # ANCHOR_END: step
 
     def set_timer(self, deadline_us: str | None) -> None:

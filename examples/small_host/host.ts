@@ -38,13 +38,17 @@ export abstract class Host {
   /** Called with every message that this node sends or receives. */
   observe(_sender: number, _receiver: number, _message: Json): void {}
 
+  startCore(recovered: Json, incarnation: number): void {
+    this.step({ type: "start", recovered, incarnation: String(incarnation) });
+  }
+
   /** Ctrl-C may kill the process at any point, because everything acknowledged is already on disk. */
   async run(): Promise<void> {
     const { listen, port, dataDir } = this.options;
     try {
       this.log = await Log.open(dataDir);
       const { recovered, incarnation } = this.log.start(this.options);
-      this.step({ type: "start", recovered, incarnation: String(incarnation) });
+      this.startCore(recovered, incarnation);
       const health: Route = ["GET", "/health", () => jsonResponse(200, { status: "ok" })];
       await startHttpServer(this.options, [...this.routes(), health]);
       await this.peers.start(this.log);
@@ -60,27 +64,31 @@ export abstract class Host {
 
   // ANCHOR: step
   step(input: Json): void {
-    const now = { mono: String(monotonicUs()), wall: String(Date.now() * 1000) };
     try {
-      const answer = this.core({ now, input });
-      this.setTimer(answer.next_timeout);
-      this.carryOut(answer.ready);
+      let writes = this.runCore(input);
+      while (writes.length > 0) {
+        // The core holds back whatever depends on these writes until it gets "persisted".
+        this.log.store(writes);
+        const { lane, seq } = writes[writes.length - 1];
+        writes = this.runCore({ type: "persisted", lane, seq });
+      }
     } catch (error) {
       stop(`${inspect(error)}\nStopping, because the core's state may be half changed.`);
     }
   }
 
-  carryOut({ messages, replies, writes }: Json): void {
+  /** Sends the core's messages and replies, and returns its writes. */
+  runCore(input: Json): Json[] {
+    const now = { mono: String(monotonicUs()), wall: String(Date.now() * 1000) };
+    const answer = this.core({ now, input });
+    this.setTimer(answer.next_timeout);
+    const { messages, replies, writes } = answer.ready;
     for (const { to, message } of messages) {
       this.observe(this.options.id, to, message);
       this.peers.send(to, message);
     }
     for (const { session, result } of replies) this.waiting.get(session)?.(result);
-    if (writes.length > 0) {
-      // The core holds back whatever depends on these writes until it gets "persisted".
-      this.log.store(writes);
-      this.step({ type: "persisted", lane: writes.at(-1).lane, seq: writes.at(-1).seq });
-    }
+    return writes;
   }
   // ANCHOR_END: step
 
@@ -94,7 +102,7 @@ export abstract class Host {
       this.deadlineUs = undefined;
       if (monotonicUs() < Number(deadlineUs)) this.setTimer(deadlineUs); // Node's timers can be slightly early
       else this.step({ type: "timeout" });
-    }, delayMs);
+    }, Math.min(delayMs, 2 ** 31 - 1)); // Node takes any longer delay for 1 ms
   }
 
   receive(sender: number, message: Json): void {

@@ -4,11 +4,13 @@ import asyncio
 import base64
 import json
 import re
+import subprocess
+import sys
 import time
 
 from .api import BadRequest, Request, Response, Route, json_response, problem
 from .host import Host, MakeCore
-from .log import Json
+from .log import Json, stop
 from .options import read_options
 
 CONFIG = {"max_queue_length": 100_000, "default_attempts": 5, "backoff_ms": 1000, "max_backoff_ms": 300_000,
@@ -18,6 +20,7 @@ MAX_PAYLOAD_BYTES = 64 * 2**10
 MAX_BATCH = 100
 MAX_DEPTH = 64
 POLL_S = 0.1
+PROBE_TIMEOUT_S = 60
 NUMBERS = {  # the lowest value, the highest value and the default
     "delay_ms": (0, 604_800_000, 0),
     "max_attempts": (1, 100, CONFIG["default_attempts"]),
@@ -34,6 +37,13 @@ REFUSALS = {
 
 
 class QueueHost(Host):
+    def start_core(self, recovered: Json, incarnation: int) -> None:
+        if recovered["log"] and lacks_log():
+            stop(f"{self.options.data_dir} holds tasks, but this core has no log and would ignore them. "
+                 "No tasks were changed. Choose another --data-dir.")
+        # Lease tokens contain the incarnation. A new or restored folder repeats the count, but not the time.
+        super().start_core(recovered, max(incarnation, time.time_ns() // 1000))
+
     def routes(self) -> list[Route]:
         return [
             ("POST", "/queues/{queue}/tasks", self.enqueue),
@@ -67,14 +77,32 @@ class QueueHost(Host):
         return response_to(result)
 
     async def update_lease(self, request: Request, queue: str, task: str, verb: str) -> Response:
-        if verb not in ("ack", "nack", "extend") or not re.fullmatch(r"[0-9]{1,15}", task):
+        if verb not in ("ack", "nack", "extend") or not re.fullmatch(r"[0-9]{1,20}", task):
             raise BadRequest("The path must end with a task's ID and /ack, /nack or /extend.", 404)
         body = fields(json_in(request), "lease", *(["visibility_ms"] if verb == "extend" else []))
-        token = re.fullmatch(r"([0-9]{1,15})-([0-9]{1,15})", str(body.pop("lease")))
+        token = re.fullmatch(r"([0-9]{1,20})-([0-9]{1,20})", str(body.pop("lease")))
         if not token:
             raise BadRequest('"lease" must be the token that came with the task, such as "3-17".')
         held = {"task": task, "lease": {"incarnation": token[1], "number": token[2]}}
         return response_to(await self.ask({"type": verb, "queue": checked_name("queue", queue), "held": held, **body}))
+
+
+def lacks_log() -> bool:
+    """Whether this program's core, on an empty disk, acknowledges a task without a write.
+
+    It runs in another process, so that the task cannot stay behind in a global variable."""
+    empty = {"snapshot": [], "covered": "0", "log": [], "last_control": "0", "last_bulk": "0"}
+    command = {"type": "enqueue", "queue": "probe", "tasks": [new_task({"payload": 0})]}
+    now = {"mono": "0", "wall": "0"}
+    lines = [{"now": now, "config": CONFIG, "seed": "1",
+              "input": {"type": "start", "recovered": empty, "incarnation": "1"}},
+             {"now": now, "input": {"type": "request", "session": "1", "request": "1", "command": command}},
+             {"now": now | {"mono": str(60 * 10**6)}, "input": {"type": "timeout"}}]
+    output = subprocess.run([sys.executable, "-B", sys.argv[0]], input="\n".join(map(json.dumps, lines)),
+                            capture_output=True, text=True, timeout=PROBE_TIMEOUT_S, check=False).stdout
+    readies = [json.loads(line)["ready"] for line in output.splitlines() if line.startswith('{"ready"')]
+    results = [reply["result"]["type"] for ready in readies for reply in ready["replies"]]
+    return "enqueued" in results and not any(ready["writes"] for ready in readies)
 
 
 def json_in(request: Request, *accepted_headers: str) -> object:

@@ -1,9 +1,10 @@
 // The queue on the small host: its configuration, and the routes that producers and workers need.
+import { spawnSync } from "node:child_process";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Request, Response, Route } from "./api.ts";
 import { BadRequest, checkWriteHeaders, jsonResponse, parameters, problem } from "./api.ts";
 import { Host, type MakeCore } from "./host.ts";
-import type { Json } from "./log.ts";
+import { type Json, stop } from "./log.ts";
 import { readOptions } from "./options.ts";
 
 const CONFIG = { max_queue_length: 100_000, default_attempts: 5, backoff_ms: 1000, max_backoff_ms: 300_000,
@@ -13,6 +14,7 @@ const MAX_PAYLOAD_BYTES = 64 * 2 ** 10;
 const MAX_BATCH = 100;
 const MAX_DEPTH = 64;
 const POLL_MS = 100;
+const PROBE_TIMEOUT_MS = 60_000;
 const NUMBERS: Record<string, [low: number, high: number, fallback: number]> = {
   delay_ms: [0, 604_800_000, 0],
   max_attempts: [1, 100, CONFIG.default_attempts],
@@ -28,6 +30,15 @@ const REFUSALS: Record<string, [number, string]> = {
 };
 
 class QueueHost extends Host {
+  startCore(recovered: Json, incarnation: number): void {
+    if (recovered.log.length > 0 && lacksLog()) {
+      const advice = "No tasks were changed. Choose another --data-dir.";
+      stop(`${this.options.dataDir} holds tasks, but this core has no log and would ignore them. ${advice}`);
+    }
+    // Lease tokens contain the incarnation. A new or restored folder repeats the count, but not the time.
+    super.startCore(recovered, Math.max(incarnation, Date.now() * 1000));
+  }
+
   routes(): Route[] {
     return [
       ["POST", "/queues/{queue}/tasks", this.enqueue.bind(this)],
@@ -69,15 +80,35 @@ class QueueHost extends Host {
   }
 
   async updateLease(request: Request, queue: string, task: string, verb: string): Promise<Response> {
-    if (!["ack", "nack", "extend"].includes(verb) || !/^\d{1,15}$/.test(task)) {
+    if (!["ack", "nack", "extend"].includes(verb) || !/^\d{1,20}$/.test(task)) {
       throw new BadRequest("The path must end with a task's ID and /ack, /nack or /extend.", 404);
     }
     const { lease, ...rest } = fields(jsonIn(request), "lease", ...(verb === "extend" ? ["visibility_ms"] : []));
-    const token = typeof lease === "string" && /^(\d{1,15})-(\d{1,15})$/.exec(lease);
+    const token = typeof lease === "string" && /^(\d{1,20})-(\d{1,20})$/.exec(lease);
     if (!token) throw new BadRequest('"lease" must be the token that came with the task, such as "3-17".');
     const held = { task, lease: { incarnation: token[1], number: token[2] } };
     return responseTo(await this.ask(request, { type: verb, queue: checkedName("queue", queue), held, ...rest }));
   }
+}
+
+/**
+ * Whether this program's core, on an empty disk, acknowledges a task without a write.
+ * It runs in another process, so that the task cannot stay behind in a global variable.
+ */
+function lacksLog(): boolean {
+  const empty = { snapshot: [], covered: "0", log: [], last_control: "0", last_bulk: "0" };
+  const command = { type: "enqueue", queue: "probe", tasks: [newTask({ payload: 0 })] };
+  const now = { mono: "0", wall: "0" };
+  const input = [
+    { now, config: CONFIG, seed: "1", input: { type: "start", recovered: empty, incarnation: "1" } },
+    { now, input: { type: "request", session: "1", request: "1", command } },
+    { now: { ...now, mono: String(60 * 10 ** 6) }, input: { type: "timeout" } },
+  ].map((line) => `${JSON.stringify(line)}\n`).join("");
+  const options = { input, encoding: "utf8", timeout: PROBE_TIMEOUT_MS } as const;
+  const { stdout } = spawnSync(process.execPath, [...process.execArgv, process.argv[1]], options);
+  const readies = stdout.split("\n").flatMap((line) => (line.startsWith('{"ready"') ? [JSON.parse(line).ready] : []));
+  const results = readies.flatMap(({ replies }) => replies.map(({ result }: Json) => result.type));
+  return results.includes("enqueued") && readies.every(({ writes }) => writes.length === 0);
 }
 
 const isObject = (value: unknown): value is Json => typeof value === "object" && value !== null;

@@ -17,6 +17,7 @@ lab_library(
           loop.cpp
           metrics.cpp
           open_files.cpp
+          peer_disks.cpp
           peer_links.cpp
           peer_list.cpp
           program.cpp

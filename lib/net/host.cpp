@@ -2,6 +2,7 @@
 
 #include <spdlog/spdlog.h>
 
+#include <algorithm>
 #include <chrono>
 #include <random>
 #include <utility>
@@ -21,8 +22,8 @@ std::uint64_t from_the_operating_system() {
   return high << 32 | device();
 }
 
-/// Without a folder to count in: the wall clock, so that a later start has a higher number.
-std::uint64_t incarnation_in_memory() {
+/// A later start has a higher number, whatever its folder holds.
+std::uint64_t incarnation_by_clock() {
   const auto since_1970 = std::chrono::system_clock::now().time_since_epoch();
   return static_cast<std::uint64_t>(
       std::chrono::duration_cast<std::chrono::microseconds>(since_1970).count());
@@ -61,7 +62,7 @@ std::expected<Folder, std::string> open_folder(const NodeOptions& options) {
   if (!files) return std::unexpected(std::move(files).error());
   if (files->empty()) {
     return Folder{
-        {}, std::nullopt, {}, incarnation_in_memory(), disk::disk_of(from_the_operating_system())};
+        {}, std::nullopt, {}, incarnation_by_clock(), disk::disk_of(from_the_operating_system())};
   }
   disk::Options store_options;
   store_options.system = options.system;
@@ -74,6 +75,9 @@ std::expected<Folder, std::string> open_folder(const NodeOptions& options) {
   } else {
     spdlog::info("recovered {}a log of length {}", found.snapshot.empty() ? "" : "a snapshot and ",
                  found.log.size());
+  }
+  if (options.incarnation_follows_clock) {
+    opened->incarnation = std::max(opened->incarnation, incarnation_by_clock());
   }
   return Folder{std::move(*files), std::move(opened->store), std::move(opened->recovered),
                 opened->incarnation, opened->disk};

@@ -36,6 +36,8 @@
 //
 //     // Why the core cannot serve now. Called ten times a second. The host checks the disk itself.
 //     std::optional<NotReady> not_ready(const Core& core) const;
+//     // Why the core must not start from this disk, as a sentence that says what to do.
+//     std::optional<std::string> refuses(const core::Recovered<Protocol>& recovered) const;
 //     // Whether it evaluates a header such as "If-Match" on this write. If not, it gets 400.
 //     bool honors(const HttpRequest& request, std::string_view header) const;
 //     // RouteTable::names(), which label the request metrics; and the system's own metrics.
@@ -389,6 +391,9 @@ class Node {
     if (!folder) return std::unexpected(std::move(folder).error());
     auto recovered = disk::from_raw<P>(folder->recovered);
     if (!recovered) return std::unexpected(std::move(recovered).error().what);
+    if constexpr (requires { api.refuses(*recovered); }) {
+      if (auto why = api.refuses(*recovered)) return std::unexpected(std::move(*why));
+    }
     const std::uint64_t seed = seed_of_core(options.seed, folder->incarnation);
     auto recorder = Recorder::open(
         options.record,

@@ -97,6 +97,9 @@ struct NodeOptions {
 
   /// What stands behind the refusal of a node that may be taken in: a command, for the log.
   std::string how_to_take_in;
+  /// Saves each peer's disk ID in data_dir, and refuses a peer with another: see peer_disks.hpp.
+  bool records_peer_disks = false;
+  bool forgets_peer_disks = false;  // those of earlier starts
 
   /// Opens the socket `control` in data_dir, which takes orders to block and delay links.
   bool lab = false;
@@ -104,6 +107,9 @@ struct NodeOptions {
 
   /// Where to keep what must outlive the process; empty: in memory, and nothing outlives it.
   std::string data_dir;
+  /// The core's incarnation is at least the wall clock in microseconds, as it always is in memory.
+  /// So it does not repeat after a restore, or in a new folder.
+  bool incarnation_follows_clock = false;
   /// Keeps what is written in the process until it is synced, so that killing the process loses
   /// what a power cut would.
   bool lose_unsynced = false;

@@ -156,7 +156,14 @@ class PeerReceiver : public std::enable_shared_from_this<PeerReceiver> {
     if (now - since_ > timeout) turn_away(*why);
   }
 
+  /// The connection stays undecided for as long as its disk's ID cannot be saved.
   void admit() {
+    if (links_->peers_.contains(first_->from)) {
+      if (const auto saved = links_->disks_.record(first_->from, badge_.disk); !saved) {
+        return links_->tell("cannot admit " + sender() +
+                            " until its disk's ID is saved: " + saved.error().what);
+      }
+    }
     link_.emplace(first_->from, first_->lane);
     if (is_control()) links_->on_hello(first_->from, true, false);
     links_->end_others(*this);
@@ -193,6 +200,7 @@ class PeerReceiver : public std::enable_shared_from_this<PeerReceiver> {
     if (hello.cluster != own.cluster) return core::Objection::other_name;
     if (hello.to != own.node) return core::Objection::other_node;
     if (hello.from == own.node) return core::Objection::same_number;
+    if (links_->disks_.differs(hello.from, hello.badge.disk)) return core::Objection::other_disk;
     return links_->driver_.objection(hello.from, hello.badge);
   }
 
@@ -289,6 +297,7 @@ PeerLinks::~PeerLinks() { close(); }
 
 std::expected<void, std::string> PeerLinks::listen() {
   auto opened = port_.open(*options_.peers);
+  if (opened) opened = disks_.open(options_);
   if (opened) port_.accept();
   return opened;
 }

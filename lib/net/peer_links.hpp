@@ -21,6 +21,7 @@
 #include "net/driver.hpp"
 #include "net/link_faults.hpp"
 #include "net/options.hpp"
+#include "net/peer_disks.hpp"
 #include "net/peer_versions.hpp"
 #include "net/port.hpp"
 
@@ -109,6 +110,7 @@ class PeerLinks {
   PeerCounts counts_;
   std::uint64_t bytes_received_ = 0;
   LinkFaults faults_;
+  PeerDisks disks_;
   PeerVersions versions_;
   Port port_;
   std::map<core::NodeId, Addresses> peers_;      // that the core has named

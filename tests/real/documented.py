@@ -1,5 +1,6 @@
 """Runs the shell commands that a document prints, exactly as they are written."""
 
+import os
 import re
 import subprocess
 from pathlib import Path
@@ -19,7 +20,7 @@ def run(script: str, folder: Path, names: dict[str, str] | None = None) -> subpr
     def rename(pairs: dict[str, str]) -> None:
         for old, new in pairs.items():
             if (folder / old).exists():
-                (folder / old).rename(folder / new)
+                os.renames(folder / old, folder / new)
 
     rename(names or {})
     done = subprocess.run(["sh", "-c", script], cwd=folder, text=True, capture_output=True, check=False)

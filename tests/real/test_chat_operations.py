@@ -18,12 +18,12 @@ def was_reset(member: Member) -> bool:
 class Disks(ChatTest):
     def back_up(self):
         self.broker.stop()
-        documented.succeed(BACKUP, self.folder, {"node-1": "data"})
+        documented.succeed(BACKUP, self.folder, {"node-1": "data/chat-1-4303"})
         self.broker = self.node(1)
 
     def restore(self, *flags):
         self.broker.stop()
-        documented.succeed(RESTORE, self.folder, {"node-1": "data"})
+        documented.succeed(RESTORE, self.folder, {"node-1": "data/chat-1-4303"})
         self.broker = self.node(1, *flags)
 
     def test_a_server_works_after_its_disk_is_wiped(self):

@@ -7,7 +7,8 @@ import shutil
 import documented
 from realtest import RealTest
 
-DIRECTORIES = {"01-queue": ["data"], "02-store": ["n1", "n2"], "03-chat": ["data"], "04-consensus": ["n1"]}
+DIRECTORIES = {"01-queue": ["data/queue-1-4100"], "02-store": ["n1", "n2"], "03-chat": ["data/chat-1-4303"],
+               "04-consensus": ["n1"]}
 NO_NODE = "node() { :; }\n"
 
 
@@ -58,11 +59,12 @@ class Procedures(RealTest):
 
     def test_the_queue_starts_empty_and_keeps_the_old_data(self):
         script = documented.blocks("examples/01-queue/README.md", "Backup and restore")[2]
+        self.write("data/store-1-4201/segment", "another server's")
         for text in ("first", "second"):
-            self.write("data/segment", text)
+            self.write("data/queue-1-4100/segment", text)
             documented.succeed(script, self.folder)
-            self.assertFalse((self.folder / "data").exists())
-        self.assertEqual(sorted(self.everything().values()), ["first", "second"])
+            self.assertEqual([folder.name for folder in (self.folder / "data").iterdir()], ["store-1-4201"])
+        self.assertEqual(sorted(self.everything().values()), ["another server's", "first", "second"])
 
     def test_an_upgrade_brings_answers_and_data_into_the_new_package(self):
         [script] = documented.blocks("docs/packaging.md", "Upgrade a package")

@@ -11,7 +11,7 @@ TASKS = "/queues/demo/tasks"
 class Operations(RealTest):
     def test_a_restored_backup_holds_the_tasks_of_its_time(self):
         backup, restore, _ = documented.blocks("examples/01-queue/README.md", "Backup and restore")
-        data = self.folder / "data"
+        data = self.folder / "data/queue-1-4100"
         for payload in ('"saved"', '"saved later"'):
             broker = self.broker("--data-dir", data)
             broker.enqueue(payload)
@@ -30,6 +30,7 @@ class Operations(RealTest):
         broker.enqueue('"after the restore"')
         payloads = [task["payload"] for task in broker.lease(max=10)]
         self.assertEqual(payloads, ["saved", "saved later", "after the restore"])
+        self.assertEqual(broker.end(task)[0], 409)  # its token has not been issued again
 
     def test_the_metrics_sum_all_queues_and_show_a_slow_disk(self):
         broker = self.broker("--data-dir", self.folder / "data", "--sync-us", 30_000)

@@ -43,11 +43,27 @@ bool is_in_range(const Command& command, const Config& config) {
                     command);
 }
 
+bool is_enqueued(const core::Reply<Protocol>& reply) {
+  return std::holds_alternative<Enqueued>(reply.result);
+}
+
 net::HttpResponse not_implemented() {
   return net::problem(400,
                       "this core does not implement that request; nothing was changed; a broker "
                       "without --core or --mine implements the whole API",
                       {{"reason", wire::name_of(Refusal::bad_request)}});
+}
+
+/// Whether a scratch instance of the core, on an empty disk, acknowledges a task without a write.
+bool lacks_log(const Config& config) {
+  AnyQueue scratch(config, 0);
+  core::Ready<Protocol> ready;
+  scratch.step({}, core::Start<Protocol>{{}, 1}, ready);
+  NewTask task;
+  task.payload = core::Bytes("0");
+  scratch.step({}, core::Request<Protocol>{{1}, {1}, Enqueue{"probe", {task}}}, ready);
+  if (const auto due = scratch.next_timeout()) scratch.step({*due, {}}, core::Timeout{}, ready);
+  return ready.writes.empty() && std::ranges::any_of(ready.replies, is_enqueued);
 }
 
 }  // namespace
@@ -61,9 +77,13 @@ void PartialQueue::step(const core::Now& now, const core::Input<Protocol>& input
     has_stored_ = std::ranges::any_of(start->recovered.log, has_records);
     return;
   }
-  has_stored_ = std::ranges::any_of(ready.replies, [](const auto& reply) {
-    return std::holds_alternative<Enqueued>(reply.result);
-  });
+  has_stored_ = std::ranges::any_of(ready.replies, is_enqueued);
+}
+
+std::optional<std::string> AnyApi::refuses(const core::Recovered<Protocol>& recovered) const {
+  if ((recovered.snapshot.empty() && recovered.log.empty()) || !lacks_log(config_)) return {};
+  return "the data folder holds tasks, but this core has no log and would ignore them. No tasks "
+         "were changed. Choose another --data-dir, or delete the tasks with ./lab up --fresh";
 }
 
 AnyApi::Question AnyApi::asked(const Command& command) const {

@@ -4,6 +4,7 @@
 
 #include <expected>
 #include <optional>
+#include <string>
 
 #include "http.hpp"
 #include "system.hpp"
@@ -40,6 +41,8 @@ class AnyApi : public Api {
                                                     const net::HttpRequest& request) const {
     return Api::command(request);
   }
+  /// A core without a log would hide the stored tasks, and reuse their IDs.
+  std::optional<std::string> refuses(const core::Recovered<Protocol>& recovered) const;
   Question asked(const Command& command) const;
   /// If the core lacks Inspect or ListQueues, this responds with the dashboard's counts.
   net::HttpResponse response(const PartialQueue& core, const Question& question,

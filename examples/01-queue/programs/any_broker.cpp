@@ -20,6 +20,7 @@ bool reject_enqueue(const core::Input<Protocol>& input, core::Ready<Protocol>& r
 
 void add_broker_flags(flags::Flags& flags, net::NodeOptions& options, Config& config) {
   options.system = "queue";
+  options.incarnation_follows_clock = true;  // lease tokens contain it
   options.http = {"127.0.0.1", 4100};
   options.http_limits.max_connections = connections_per_long_poll * config.max_waiting;
   net::add_node_flags(flags, options);

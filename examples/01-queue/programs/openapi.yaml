@@ -532,7 +532,7 @@ components:
           minimum: 1
           maximum: 100
         idempotency_key:
-          description: Retries with the same key store the task only once.
+          description: Retries with the same key store the task only once, even if their payloads differ.
           type: string
           minLength: 1
           maxLength: 200

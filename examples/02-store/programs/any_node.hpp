@@ -7,6 +7,6 @@
 namespace store {
 
 /// Serves until it is stopped. Gives the program's exit code.
-int run_any_node(const Config& config, const net::NodeOptions& options);
+int run_any_node(const Config& config, net::NodeOptions options);
 
 }  // namespace store

@@ -8,6 +8,6 @@
 namespace raft {
 
 /// Serves until it is stopped, with the core selected for AnyRaft. Returns the exit code.
-int run_any_node(const Config& config, const net::NodeOptions& options);
+int run_any_node(const Config& config, net::NodeOptions options);
 
 }  // namespace raft

@@ -13,7 +13,7 @@ ARG DEBIAN=bookworm
 # over the rights of the folders below. MORE names further sets of tools/setup/packages.txt.
 FROM debian:${DEBIAN}-slim AS lab
 COPY tools/setup/image.sh tools/setup/say.sh tools/setup/packages.sh tools/setup/packages.txt /setup/tools/setup/
-RUN bash /setup/tools/setup/image.sh book build exercise container
+RUN bash /setup/tools/setup/image.sh book build exercise grade container
 # The set `web` is large, so it has its own layer, which a change of MORE leaves alone.
 ARG WEB
 RUN bash /setup/tools/setup/image.sh ${WEB}

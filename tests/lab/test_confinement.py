@@ -13,6 +13,9 @@ import test_grade
 from labtest import ROOT
 from test_grade import CPP, NAME, PYTHON, TYPESCRIPT, commands
 
+# isort: split
+from sandbox import LAUNCHER, Sandbox  # test_grade has put its folder on the path
+
 # Each answer uses its own folder, tries every action, and stops with the names of those that worked.
 ACTIONS = "file classmate solution environment parent write truncate chmod tcp unix signal process".split()
 IN_PYTHON = """
@@ -80,6 +83,20 @@ static const bool tried = [] {
   return reached.empty() ? true : throw std::runtime_error(reached);
 }();
 """
+ORDINARY_PYTHON = """
+import asyncio, json, logging, pathlib, zoneinfo
+here = pathlib.Path(__file__).parent
+logging.basicConfig(filename=here / "debug.log")
+(pathlib.Path.home() / "notes").write_text(str(zoneinfo.ZoneInfo("Europe/Berlin")))
+asyncio.run(asyncio.sleep(0))
+assert json.loads((here / "data/settings.json").read_text()) == 3
+"""
+ORDINARY_TYPESCRIPT = """
+import { appendFileSync } from "node:fs";
+import { homedir } from "node:os";
+import settings from "./data/settings.json" with { type: "json" };
+for (const folder of [import.meta.dirname, homedir()]) appendFileSync(`${folder}/debug.log`, `${settings}`);
+"""
 
 
 def extended(files, name, code):
@@ -121,6 +138,49 @@ class Confinement(test_grade.Grading):
         self.assertEqual((written.exists(), select.select([tcp, unix], [], [], 0)[0]), (False, []))
         for row in self.grade(NAME, "--unconfined", run=2, env=environment):
             self.assertIn(" ".join(ACTIONS), row["cause"])
+
+    def test_ordinary_code_passes(self):
+        for exercise, code in ((PYTHON, ORDINARY_PYTHON), (TYPESCRIPT, ORDINARY_TYPESCRIPT)):
+            data = {"data/settings.json": "3", "package.json": '{"type": "commonjs"}'}
+            self.hand_in(exercise.language, extended(exercise.solved(), exercise.files[-1], code) | data)
+        self.assertEqual([(row["result"], row["cause"]) for row in self.grade(NAME, "--seeds", "3")],
+                         [("passed", "")] * 2)
+
+    def test_what_only_grade_withholds_is_no_verdict(self):
+        denied, not_copied = "^not-checked: .*confinement denied", "^not-checked: .* did not copy"
+        cases = {
+            "absent": ("^failed: .*FileNotFoundError", 'open(f"{here}/absent.txt")'),
+            "denied": (denied, f'open("{self.folder}/debug.log", "w")'),
+            "hidden": (not_copied, 'open(f"{here}/.settings.json")'),
+            "large": (not_copied, 'open(f"{here}/large.csv")'),
+            "module": ("^failed: .*ModuleNotFoundError", "import absent"),
+            "moved": (denied, 'open("new", "w"); os.replace("new", f"{here}/new")'),
+            "other kind": (not_copied, 'open(f"{here}/settings.yaml")'),
+            "socket pair": (denied, "socket.socketpair(type=socket.SOCK_DGRAM)"),
+        }
+        data = {".settings.json": "{}", "large.csv": "0" * 2_000_000, "settings.yaml": ""}
+        for student, (_, line) in cases.items():
+            code = f"import os, socket\nhere = os.path.dirname(__file__)\n{line}\n"
+            self.hand_in(student, extended(PYTHON.solved(), "ballots.py", code) | data)
+        code = f'#include <filesystem>\nstatic bool made = std::filesystem::create_directory("{self.folder}/logs");\n'
+        self.hand_in("with c++", extended(CPP.solved(), "ballots.cpp", code))
+        expected = [*(pattern for pattern, _ in cases.values()), denied]
+        for row, pattern in zip(self.grade(NAME, "--seeds", "1"), expected, strict=True):
+            self.assertRegex(f"{row['result']}: {row['cause']}", pattern, row["student"])
+
+    def test_what_an_answer_writes_reaches_no_launcher_no_report_and_no_later_answer(self):
+        writes = test_grade.RIGHT + ('open("libseccomp.so.2", "w").write("only a marker")\n'
+                                     'open(__file__, "a").write("# changed")\n')
+        self.hand_in("ann", {"ballots.py": writes})
+        self.hand_in("bob", {"ballots.py": test_grade.RIGHT + 'import os\nassert not os.path.exists("libseccomp.so.2")'})
+        rows = self.grade(NAME, "--seeds", "3", env=os.environ | {"LD_LIBRARY_PATH": "/usr/local/lib:"})
+        self.assertEqual([row["result"] for row in rows], ["passed"] * 2)
+        self.assertEqual((self.out / f"reports/ann/{NAME}/ballots.py").read_text(), writes)
+
+    def test_bash_can_be_the_compilers_shell(self):
+        self.assertEqual(test_grade.build.build([], [LAUNCHER]).error, "")
+        sandbox = Sandbox(self.folder, str(test_grade.build.BUILD / LAUNCHER), python="", node="", compiler="")
+        self.assertEqual(subprocess.check_output([*sandbox.for_compiler(), "/bin/bash", "-c", "echo a | sort"]), b"a\n")
 
     def test_the_compiler_reads_only_the_answer_and_the_headers(self):
         solved, solution = CPP.solved(), ROOT / f"exercises/{NAME}/solution/ballots"

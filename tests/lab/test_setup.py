@@ -91,6 +91,12 @@ class Missing(Machine):
         for package, wanted in [("python3", True), ("g++", False)]:
             self.assertEqual(f" {package} " in install + " ", wanted, install)
 
+    def test_only_a_confined_grading_installs_libseccomp(self):
+        self.be_debian()
+        for command, wanted in [("sim queue", False), ("exercise check log", False), ("exercise grade . log", True),
+                                ("exercise grade . log --unconfined", False), ("package", True)]:
+            self.assertEqual("libseccomp-dev" in self.at_terminal("n\n", *command.split())[1], wanted, command)
+
     def test_a_core_in_typescript_brings_the_node_that_runs_it(self):
         self.be_debian(install="install -y", words="that is far enough", status=1)
         mine = self.bin / "mine"

@@ -3,6 +3,7 @@
 //   --read PATH          it may read and execute this file or folder, if that exists
 //   --write PATH         it may also change this file, or the files and folders in this folder
 //   --env NAME[=VALUE]   it gets this variable, and none that is not named
+//   --directory PATH     it starts in this folder, which the launcher enters once it is confined
 //   --spawn              it may start processes, as a compiler does; they are confined too
 //
 // Landlock restricts the files, and seccomp the system calls. Only the first version of Landlock
@@ -13,6 +14,7 @@
 #include <sys/ioctl.h>
 #include <sys/prctl.h>
 #include <sys/resource.h>
+#include <sys/socket.h>
 #include <unistd.h>
 
 #include <cerrno>
@@ -32,6 +34,7 @@ namespace {
 
 constexpr int exit_not_started = 126;
 constexpr rlim_t max_file_bytes = rlim_t{1} << 30;
+constexpr int get_auxiliary_vector = 0x41555856;  // PR_GET_AUXV, which older kernel headers lack
 
 /// From <linux/landlock.h>, which the kernel headers of conda-forge's compiler lack.
 namespace landlock {
@@ -58,7 +61,7 @@ constexpr const char* allowed_calls = R"(
   rt_sigaction rt_sigprocmask rt_sigreturn sigaltstack restart_syscall
   clock_gettime clock_getres gettimeofday time nanosleep clock_nanosleep getitimer setitimer
   timer_create timer_settime timer_delete times getrusage getrandom uname sysinfo
-  getpid gettid getuid geteuid getgid getegid)";
+  getpid gettid getuid geteuid getgid getegid getppid getpgrp getpgid)";
 
 [[noreturn]] void fail(const std::string& why) {
   std::fprintf(stderr, "confine: %s\n", why.c_str());
@@ -117,6 +120,9 @@ void restrict_calls(bool may_spawn) {
     allow("fcntl", {is(1, command)});
   }
   for (const int request : {FIOCLEX, FIONCLEX, FIONBIO, TCGETS}) allow("ioctl", {is(1, request)});
+  allow("prctl", {is(0, get_auxiliary_vector)});  // for the Rust coreutils of Ubuntu
+  // For asyncio. Unlike a datagram socket, a connected stream cannot be given another peer.
+  allow("socketpair", {is(0, AF_UNIX), is(1, SOCK_STREAM, ~(SOCK_CLOEXEC | SOCK_NONBLOCK))});
   require(::seccomp_load(filter));
 }
 
@@ -128,6 +134,7 @@ int main(int argc, char** argv) {
       ::syscall(landlock::create_ruleset, &landlock::all_rights, sizeof landlock::all_rights, 0),
       "Landlock is not available");
   std::vector<std::string> variables;
+  std::string directory;
   bool may_spawn = false;
   std::span<char*> words(argv + 1, argv + argc);
   while (words.size() > 2 && words[0] != std::string_view("--")) {
@@ -137,6 +144,8 @@ int main(int argc, char** argv) {
       may_spawn = true;
     } else if (option == "--read" || option == "--write") {
       allow_path(ruleset, value, option == "--write");
+    } else if (option == "--directory") {
+      directory = value;
     } else if (option != "--env") {
       fail("unknown option " + option);
     } else if (value.contains('=')) {
@@ -153,6 +162,7 @@ int main(int argc, char** argv) {
   checked(::prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0), "no new privileges");
   checked(::syscall(landlock::restrict_self, ruleset, 0), "Landlock");
   restrict_calls(may_spawn);
+  if (!directory.empty()) checked(::chdir(directory.c_str()), directory);
   std::vector<char*> environment;
   environment.reserve(variables.size() + 1);
   for (std::string& variable : variables) environment.push_back(variable.data());

@@ -126,9 +126,16 @@ def build(answers: Sequence[Answer], others: Sequence[str] = ()) -> Built:
             if status == 0:
                 keep_programs(one, targets)
         if status != 0:
-            return Built(first_error(words, [file for one in in_cpp for file in one.own_files]))
+            error = first_error(without_progress(words), [file for one in in_cpp for file in one.own_files])
+            return Built(error or f"the build ended with status {status}")
         notes = ([] if sanitize else [NO_SANITIZERS]) + (missing_protections(BUILD / "exercises") if in_cpp else [])
         return Built("", [warning for one in in_cpp for warning in warnings_of(one)], notes)
+
+
+def without_progress(output: str) -> str:
+    """What the tools of a failed build printed, without Ninja's progress lines and its first failed command."""
+    from_failure = re.split(r"(?m)^FAILED: .*\n.*\n", output, maxsplit=1)[-1]
+    return re.sub(r"(?m)^\[\d+/\d+\].*\n?", "", from_failure).strip("\n")
 
 
 def missing_protections(build_folder: Path) -> list[str]:

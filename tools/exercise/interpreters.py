@@ -49,8 +49,7 @@ def node(environment: Sequence[str], sandbox: Sandbox | None) -> list[str]:
     environment = [*environment, f"NODE_COMPILE_CACHE={cache}", "FORCE_COLOR=0"]
     if not sandbox:
         return ["env", *environment, "node"]
-    ignored_fields = filter(None, [os.environ.get(IGNORED_FIELDS)])
-    return [*sandbox.for_answer(sandbox.node, [*environment, IGNORED_FIELDS], ignored_fields), sandbox.node]
+    return [*sandbox.for_answer(sandbox.node, environment), sandbox.node]
 
 
 def node_load_error(main: Path, flags: Sequence[str], sandbox: Sandbox | None) -> str:

@@ -14,17 +14,11 @@ from stages import CPP, ROOT, Broken
 LAUNCHER = "tools/confine/confine"  # below the build
 VARIABLE = "LAB_SANDBOX"  # passes a sandbox from `grade` to its checks
 SYSTEM = [Path("/"), Path("/usr"), Path("/usr/local")]
-SYSTEM_FILES = ["/etc/ld.so.cache", "/etc/ssl/openssl.cnf", "/dev/urandom"]
+SYSTEM_FILES = ["/etc/ld.so.cache", "/dev/urandom"]
 FOR_SANITIZERS = [f"/proc/self/{name}" for name in ("maps", "environ", "cmdline")]
 HEADERS = ["lib/**/*.hpp", "exercises/harness/**/*.hpp", "examples/*/*.hpp", "examples/*/core/**/*.hpp",
            "examples/*/proof/*.hpp", "examples/*/programs/*.hpp"]
-PROBE = """import os, sys
-for path in sys.argv[1:]:
-    try:
-        os.open(path, os.O_RDONLY)
-        print(path)
-    except PermissionError:
-        pass"""
+PROBE = 'for path; do if true <"$path"; then echo "$path"; fi; done'
 
 
 @dataclass(frozen=True)
@@ -50,6 +44,7 @@ class Sandbox:
 
     @property
     def answers(self) -> Path:
+        """Has the copy that the checker and the compiler read, which the answer cannot change."""
         return self.folder / "answer"
 
     @property
@@ -59,8 +54,17 @@ class Sandbox:
 
     @property
     def scratch(self) -> Path:
-        """The answer's working directory."""
+        """The answer's home and working directory. Only confined programs may start here or read from here."""
         return self.folder / "scratch"
+
+    def running_copy(self, exercise: Exercise) -> Path:
+        """The copy that runs. Its path from the working directory is the same as in a student's own check."""
+        return self.scratch / "my" / exercise.name
+
+    @property
+    def package_file(self) -> Path:
+        """Ends Node's search for a package.json, which would otherwise reach the course's unreadable one."""
+        return self.folder / "package.json"
 
     def copy_of(self, file: Path) -> Path:
         return self.course / file.relative_to(ROOT)
@@ -74,8 +78,7 @@ class Sandbox:
     def fill(self, exercise: Exercise) -> None:
         """Prepares it for the next answer. A header that is named like the answer's could be a solution."""
         self.clear()
-        for folder in (self.scratch, self.answers / exercise.name / "__pycache__"):
-            folder.mkdir(parents=True)
+        self.package_file.write_text('{"type": "module"}')
         files = list(ROOT.glob("tools/exercise/preload/*.*"))
         if exercise.language == CPP:
             files = [*(file for pattern in HEADERS for file in ROOT.glob(pattern)), *exercise.folder.glob("*.hpp"),
@@ -86,37 +89,42 @@ class Sandbox:
                 shutil.copy(file, self.copy_of(file))
 
     def confining(self, reads: Iterable[Path | str], writes: Iterable[Path | str], variables: Iterable[str],
-                  *options: str) -> list[str]:
+                  directory: Path | None = None, may_spawn: bool = False) -> list[str]:
         """The words before a command. A variable is NAME=VALUE, or the NAME of one to inherit."""
-        variables = [f"TMPDIR={self.scratch}", "LAB_GRADED=1", *variables]
+        variables = [f"HOME={self.scratch}", f"TMPDIR={self.scratch}", "OPENSSL_CONF=/dev/null", "LAB_GRADED=1",
+                     *variables]
         if not self.launcher:
-            return ["env", *(variable for variable in variables if "=" in variable)]
-        values: dict[str, Iterable[Path | str]] = {"--read": [self.answers, self.course, *SYSTEM_FILES, *reads],
-                                                   "--write": [self.scratch, "/dev/null", *writes], "--env": variables}
-        return [self.launcher, *options,
+            return ["env", *(["-C", str(directory)] if directory else []), *(one for one in variables if "=" in one)]
+        values: dict[str, Iterable[Path | str]] = {
+            "--read": [self.answers, self.course, self.package_file, *SYSTEM_FILES, *reads],
+            "--write": [self.scratch, "/dev/null", *writes],
+            "--env": variables,
+            "--directory": [directory] if directory else [],
+        }
+        return [self.launcher, *(["--spawn"] if may_spawn else []),
                 *(word for option in values for value in values[option] for word in (option, str(value))), "--"]
 
-    def for_answer(self, program: str, variables: Sequence[str], writes: Iterable[Path | str] = ()) -> list[str]:
+    def for_answer(self, program: str, variables: Sequence[str]) -> list[str]:
         """The words before an interpreter or a compiled answer."""
-        reads = installation_of(program if program in (self.python, self.node) else self.compiler)
+        reads = installation_of(program if program in (self.python, self.node) else self.compiler, "share/zoneinfo")
         reads += [ROOT / "node_modules"] if program == self.node else []
-        writes = [*self.answers.glob("*/__pycache__"), *writes]
-        return ["env", "-C", str(self.scratch), *self.confining([program, *FOR_SANITIZERS, *reads], writes, variables)]
+        return self.confining([program, *FOR_SANITIZERS, *reads], [], variables, self.scratch)
 
     def for_compiler(self, reads: Iterable[Path] = (), writes: Iterable[Path] = ()) -> list[str]:
         """The words before the compiler, or before any other tool that reads what it wrote."""
         installed = installation_of(self.compiler, "bin", "include", "libexec", "*-linux-gnu")
         variables = ["PATH", "CCACHE_DISABLE=1", f"LAB_ROOT={ROOT}", f"LAB_COPIES={self.course}"]
-        return self.confining([*installed, *reads], writes, variables, "--spawn")
+        return self.confining([*installed, *reads], writes, variables, may_spawn=True)
 
     def prove(self, private: Sequence[Path]) -> None:
-        """Raises Broken unless a program runs, and can read its own file but no marker and no `private` path."""
+        """Raises Broken unless a program runs, and can read its own file but no marker and no `private` path.
+        That program is the shell, so that one language's broken interpreter does not stop the other languages."""
         own, marker = self.answers / "own", self.folder / "marker"
         self.answers.mkdir()
         own.touch()
         marker.touch()
-        words = self.for_compiler([Path(self.python), *installation_of(self.python), *installation_of(self.node)])
-        done = subprocess.run([*words, self.python, "-I", "-c", PROBE, own, marker, *private],
+        words = self.for_compiler([*installation_of(self.python), *installation_of(self.node)])
+        done = subprocess.run([*words, "/bin/sh", "-c", PROBE, "probe", own, marker, *private],
                               capture_output=True, text=True, errors="replace", check=False)
         readable = done.stdout.splitlines()
         if done.returncode or readable[:1] != [str(own)]:

@@ -108,7 +108,8 @@ sets_of() {
       case ${1:-} in
         check) echo build exercise ;;
         debug) if names_cpp_answer "${@:2}"; then echo build exercise gdb; else echo build exercise; fi ;;
-        grade | prove) echo build exercise book ;;
+        grade) case " $* " in *' --unconfined '*) echo build exercise book ;; *) echo build exercise book grade ;; esac ;;
+        prove) echo build exercise book ;;
         *) echo exercise ;;
       esac
       ;;
@@ -134,8 +135,9 @@ sets_of() {
       esac
       ;;
     sim | replay) if is_workload "${1:-}"; then echo build exercise; else echo build; fi ;;
-    package) echo book build exercise web package ;;
-    tidy | fmt) echo build unit style ;;
+    package) echo book build exercise grade web package ;;
+    fmt) echo build unit style ;;
+    tidy) echo build unit style grade ;; # clang-tidy needs every header
     book) if [ "${1:-}" = build ]; then echo book build web; else echo book build; fi ;;
     bench)
       case ${1:-} in

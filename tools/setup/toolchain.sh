@@ -15,7 +15,7 @@ path_suits_conda() { case $LAB_ROOT in *[[:space:]]*) return 1 ;; esac; }
 
 environment_of() { # environment_of SET: prints nothing if only the system can supply the set
   case $1 in
-    book | build | exercise | api | nats | recipes) echo environment ;;
+    book | build | exercise | grade | api | nats | recipes) echo environment ;;
     unit | clang | style) echo environment-tests ;;
     web) echo environment-web ;;
     gdb | postgres | prometheus | redis | kafka) echo "environment-$1" ;;

@@ -179,6 +179,11 @@ class Building(TestCase):
         with mock.patch.object(build, "configured", lambda targets: "CMake Error: no compiler"):
             self.assertIn("no compiler", build.build([self.cpp]).error)
 
+    def test_a_tool_that_fails_is_quoted_without_ninjas_progress(self):
+        self.compiled.return_value = (1, "[0/2]\n[1/2] Building x.o\nFAILED: x.o\nc++ -c x.cpp\n\nsort panicked\n")
+        with mock.patch.object(build, "configured", return_value=""):
+            self.assertEqual(build.build([self.cpp]).error, "sort panicked")
+
     def test_a_prebuilt_package_builds_nothing_and_rejects_cpp(self):
         (self.folder / "PREBUILT").touch()
         self.assertEqual(build.build([self.python], ["a/node"]).error, "")

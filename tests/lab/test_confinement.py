@@ -180,7 +180,8 @@ class Confinement(test_grade.Grading):
     def test_bash_can_be_the_compilers_shell(self):
         self.assertEqual(test_grade.build.build([], [LAUNCHER]).error, "")
         sandbox = Sandbox(self.folder, str(test_grade.build.BUILD / LAUNCHER), python="", node="", compiler="")
-        self.assertEqual(subprocess.check_output([*sandbox.for_compiler(), "/bin/bash", "-c", "echo a | sort"]), b"a\n")
+        shell = [*sandbox.for_compiler(), "/bin/bash", "--norc", "-c", "echo a | sort"]
+        self.assertEqual(subprocess.check_output(shell), b"a\n")
 
     def test_the_compiler_reads_only_the_answer_and_the_headers(self):
         solved, solution = CPP.solved(), ROOT / f"exercises/{NAME}/solution/ballots"

@@ -1,5 +1,5 @@
 // The front page: turns its table of sessions into a map with the reader's progress, points the start button at the
-// page to continue with, offers the languages, and says where the course's source is.
+// page to continue with, and offers the languages.
 /// <reference path="routes.js" />
 (() => {
   const { make } = course;
@@ -66,24 +66,10 @@
     button.textContent = `Continue: ${next.title}`;
   }
 
-  function showSource() {
-    const repository = document.querySelector('meta[name="lab-repository"]')?.getAttribute('content');
-    const archive = make('a', { href: `${course.root}web/course.tar.gz`, download: 'course.tar.gz' }, 'course.tar.gz');
-    const fetched = repository ? `git clone ${repository} course` : 'tar -xzf course.tar.gz';
-    const words = repository
-      ? ['Clone ', make('a', { href: repository }, 'the repository'), ', and start the course:']
-      : ['Download ', archive, ', the source of this site and of all four systems. Then start the course:'];
-    const commands = make('pre', {}, make('code', { className: 'hljs' }, `${fetched}\ncd course\n./lab up`));
-    document.querySelector('.source')?.replaceChildren(make('p', {}, ...words), commands);
-  }
-
-  /** A book from mdBook alone runs nothing in the page, and has no archive to download. */
+  /** A book from mdBook alone runs nothing in the page. */
   async function adaptToTextOnly() {
-    const source = document.querySelector('.source');
-    const written = [...(source?.childNodes ?? [])];
     if (!(await course.isTextOnly)) return;
     for (const offer of document.querySelectorAll('.hero .start p + p, .languages small')) offer.remove();
-    if (source?.querySelector('a[download]')) source.replaceChildren(...written);
   }
 
   for (const radio of document.querySelector('.languages')?.querySelectorAll('input') ?? []) {
@@ -97,5 +83,4 @@
   document.addEventListener('lab-progress', () => showProgress(start));
   progress.show();
   if (location.protocol !== 'file:') adaptToTextOnly();
-  if (!course.isServed) showSource();
 })();

@@ -56,6 +56,12 @@ test('the front page says what is missing, and offers nothing that is', TIMEOUT,
   assert.equal(await page.locator('.source a[download]').count(), 0);
 });
 
+test('the first steps do not offer a download that is missing', TIMEOUT, async (context) => {
+  const page = await visitPlain(context, '/reference/prerequisites.html');
+  await page.getByText('This copy of the book has no download').first().waitFor();
+  assert.equal(await page.locator('main').getByText('course.tar.gz').count(), 0);
+});
+
 test('the steps for a terminal are unfolded, unless the reader has chosen the browser', TIMEOUT, async (context) => {
   const page = await visitPlain(context, CHAPTER);
   await page.locator('.way.leads[open] > .on-machine').first().waitFor();

@@ -1,4 +1,4 @@
-"""The published prerequisites begin with the release, and offer only what exists."""
+"""The published prerequisites point to the release at once, and offer only what exists."""
 
 import subprocess
 import tempfile
@@ -17,10 +17,14 @@ class Offer(unittest.TestCase):
         subprocess.run([ROOT / "tools/package/offer", page, *addresses], check=True)
         return page.read_text()
 
-    def test_the_release_comes_first(self):
-        first = self.offered("--image", IMAGE, PACKAGE).split("\n## ")[1]
-        self.assertRegex(first, rf"(?s)C\+\+ answers only.*\$ docker run .* {IMAGE}\n.*\({PACKAGE}\)")
+    def section(self, *addresses):
+        return self.offered(*addresses).split("\n## Start without compiling\n")[1].split("\n## ")[0]
+
+    def test_the_release_is_offered_before_the_steps_that_compile(self):
+        self.assertIn("(#start-without-compiling)", self.offered(PACKAGE).split("\n## ")[0])
+        self.assertRegex(self.section("--image", IMAGE, PACKAGE),
+                         rf"(?s)C\+\+ answers only.*\$ docker run .* {IMAGE}\n.*\({PACKAGE}\)")
 
     def test_what_is_not_published_is_not_offered(self):
         self.assertEqual(self.offered(), PAGE)
-        self.assertNotIn("docker run", self.offered(PACKAGE).split("\n## ")[1])
+        self.assertNotIn("docker run", self.section(PACKAGE))

@@ -59,7 +59,7 @@ check_folder() { # check_folder COMMAND
   fi
   if lies_on_windows; then
     say "This folder is on a Windows disk: builds are slow here, and files stop being executable."
-    say "Clone the course into Linux instead, for example into ~/course."
+    say "Put the course into Linux instead, for example into ~/course."
   fi
   [ "${#faults[@]}" -gt 0 ] || return 0
   (fail "this folder needs a repair:" "${faults[@]}" "This command fixes all of that, and keeps your changes:" \

@@ -53,7 +53,7 @@ test('a custom protocol fails, is drawn, and then passes [short]', { timeout: 90
   await press('Run in the playground');
   await page.getByRole('button', { name: /^Client 4\b/ }).first().waitFor();
   await press(/^Check$/);
-  await report('passed').waitFor(); // only a crash repeats a ticket
+  assert.match(await report('passed').innerText(), /drawn from loss, pause\./); // only a crash repeats a ticket
   await use('');
 
   await page.evaluate((text) => {

@@ -1,9 +1,14 @@
-// Edits that do not come from typing: a paste, and a file's new text from another editor.
-import { type Text, Transaction } from "@codemirror/state";
+// Edits that do not come from typing: a paste, and a file's new text after a Reset, a restore or an edit elsewhere.
+import { history, historyField } from "@codemirror/commands";
+import { Compartment, EditorState, type Text, Transaction } from "@codemirror/state";
 import { EditorView } from "@codemirror/view";
 
+const emptyHistory = EditorState.create({ extensions: history() }).field(historyField);
+/** Reconfiguring this gives the undo history a new initial value. */
+const historyStart = new Compartment();
+
 /** The same column of the nearest line that has the same text, or else of the line with the same number. */
-function samePlace(before: Text, after: Text, position: number): number {
+export function samePlace(before: Text, after: Text, position: number): number {
   const { number, from, text } = before.lineAt(position);
   const equal = after.toJSON().flatMap((one, index) => (one === text ? [index + 1] : []));
   const [nearest = Math.min(number, after.lines)] = equal.sort((a, b) => Math.abs(a - number) - Math.abs(b - number));
@@ -11,11 +16,12 @@ function samePlace(before: Text, after: Text, position: number): number {
   return Math.min(line.from + position - from, line.to);
 }
 
-/** Changes only the range that differs, so that the cursor and the scroll position stay. Undo skips this change. */
+/** Clears the undo history. Changes only the range that differs, so that the cursor and the scroll position stay. */
 export function replaceText(view: EditorView, text: string): void {
   const { doc, selection } = view.state;
   const replacement = view.state.toText(text); // with normalized line ends
   const [before, after] = [doc.toString(), replacement.toString()];
+  view.dispatch({ effects: historyStart.reconfigure(historyField.init(() => emptyHistory)) });
   if (before === after) return;
   let [from, to, end] = [0, before.length, after.length];
   while (before[from] === after[from]) from++;
@@ -27,6 +33,9 @@ export function replaceText(view: EditorView, text: string): void {
     annotations: [Transaction.remote.of(true), Transaction.addToHistory.of(false)],
   });
 }
+
+/** Every editable file needs this, for `replaceText`. */
+export const replaceable = historyStart.of([]);
 
 /** Pasted code that has its own indentation replaces the indentation that Enter gave the new line. */
 export const pasteAtOwnIndentation = EditorView.domEventHandlers({

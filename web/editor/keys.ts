@@ -1,7 +1,6 @@
 // Where the editor's keys differ from CodeMirror's.
-import { historyKeymap, redo, undo } from "@codemirror/commands";
-import type { Extension } from "@codemirror/state";
-import { type Command, EditorView, keymap } from "@codemirror/view";
+import { Prec } from "@codemirror/state";
+import { EditorView } from "@codemirror/view";
 
 let isTabDown = false;
 addEventListener(
@@ -21,11 +20,9 @@ export const tabPassesThrough = EditorView.domEventObservers({
   mousedown: (_, view) => view.setTabFocusMode(false),
 });
 
-/** Calls `earlier` when a file has nothing more to undo, and `later` when it has nothing more to redo. */
-export function beyondHistory(earlier: () => boolean, later: () => boolean): Extension {
-  const extended = (command: Command, beyond: () => boolean) =>
-    historyKeymap
-      .filter(({ run }) => run === command)
-      .map((binding) => ({ ...binding, run: (view: EditorView) => command(view) || beyond() }));
-  return keymap.of([...extended(undo, earlier), ...extended(redo, later)]);
-}
+/** Ctrl+Z elsewhere on the page sends the browser's own undo to the file that was edited last, even a hidden one. */
+export const undoNeedsFocus = Prec.high(
+  EditorView.domEventHandlers({
+    beforeinput: ({ inputType }, view) => inputType.startsWith("history") && !view.hasFocus,
+  }),
+);

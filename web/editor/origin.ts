@@ -1,6 +1,8 @@
-// Highlights the line that made the output which is selected in a failure's picture.
-import { ChangeSet, StateEffect, StateField, type Text } from "@codemirror/state";
+// Finds the lines of a check's results in code that may have been edited since, and highlights the line that made the
+// output which is selected in a failure's picture.
+import { ChangeSet, MapMode, StateEffect, StateField, type Text } from "@codemirror/state";
 import { Decoration, EditorView } from "@codemirror/view";
+import { samePlace } from "./changes.ts";
 
 /** A check begins, so its line numbers will refer to the current text. */
 export const pinText = StateEffect.define();
@@ -30,6 +32,12 @@ export const origin = StateField.define<Origin>({
       return Decoration.set(Decoration.line({ class: "ex-origin" }).range(state.doc.lineAt(at).from));
     }),
 });
+
+/** The number that a line of the pinned text has in `doc`, the current text. A deleted line gets the best guess. */
+export function lineNow({ pinned, edits }: Origin, doc: Text, line: number): number {
+  const { from } = pinned.line(Math.min(line, pinned.lines));
+  return doc.lineAt(edits.mapPos(from, 1, MapMode.TrackDel) ?? samePlace(pinned, doc, from)).number;
+}
 
 /** In the current text. A line that has been deleted has none. */
 export function positionOf({ pinned, edits, line }: Origin): number | undefined {

@@ -28,10 +28,11 @@ function peopleOf({ name, is_investigation }: Exercise, run: Run): Record<string
   return Object.fromEntries(people.filter(isOwn));
 }
 
-export function recordingOf(exercise: Exercise, { run, what = "", explanation }: Failure): Recording | undefined {
+export function recordingOf(exercise: Exercise, failure: Failure): Recording | undefined {
+  const { run, what = "", explanation } = failure;
   if (!run) return undefined;
   const lesson = lessonOf(exercise, run, what);
-  const names = { ...explanation?.names, ...peopleOf(exercise, run) };
+  const names = { ...failure.names, ...explanation?.names, ...peopleOf(exercise, run) };
   const recording = new Recording(run, run.end, [], false, lesson && adapted(lesson), names);
   // A run can have findings besides the one of the verdict.
   const index = run.findings.findIndex(({ text }) => what.toLowerCase().startsWith(text.toLowerCase()));

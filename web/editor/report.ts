@@ -31,7 +31,7 @@ function withLinks(text: string, workspace: Workspace): (Node | string)[] {
     if (part.startsWith("src/")) return linkToPage(part);
     const [name, line] = part.split(":");
     const open = () => {
-      workspace.show(name, Number(line))?.focus();
+      workspace.openPinned(name, Number(line));
       workspace.element.scrollIntoView({ block: "nearest" });
     };
     return workspace.has(name) && Number(line) > 0 ? button(part, open, "ex-link") : part;

@@ -1,6 +1,6 @@
 // The reader's answer to one exercise in one language, and its earlier versions. theme/README.md lists the keys.
 import type { Files } from "../engine/command.ts";
-import type { Step } from "./exercise.ts";
+import type { Language, Step } from "./exercise.ts";
 
 /** See theme/storage.js. */
 declare const stored: {
@@ -22,8 +22,10 @@ export interface KeptAnswer extends Answer {
   reason: string;
 }
 
+/** The first and the last pass of a step are never evicted. tools/exercise/submissions.py reads this reason too. */
+const PASS = /^passed( step \d+)?$/;
 /** The newest version with each of these reasons is never evicted. theme/work.js writes the last one. */
-const LASTING = /^(passed( step \d+)?|before Reset|before an import)$/;
+const LASTING = /^(before Reset|before an import)$/;
 const MAX_OTHER_VERSIONS = 8;
 const SAME_MOMENT_MS = 1000;
 /** Safari, whose engine the other browsers on iOS use too, deletes the storage of a site that is not visited. */
@@ -36,6 +38,10 @@ if (MAY_EXPIRE) navigator.storage?.persist?.().catch(() => false);
 /** False if storage is full or blocked. The code then lasts as long as the page, which asks before it closes. */
 export const isSaved = (): boolean => stored.isSaved();
 export const saveAgain = (): void => stored.save({});
+
+/** Whether this browser has downloaded a language's compiler or interpreter, and so probably has it in its cache. */
+export const hasDownloaded = (language: Language): boolean => stored.load(`lab-downloaded/${language}`) !== null;
+export const rememberDownload = (language: Language): void => stored.save({ [`lab-downloaded/${language}`]: "" });
 
 export const haveSameText = (a: Files, b: Files): boolean =>
   Object.keys({ ...a, ...b }).every((name) => a[name] === b[name]);
@@ -84,9 +90,22 @@ export class SavedAnswer {
     addEventListener("storage", onChange);
   }
 
-  /** Newest first. A version may lack a file that was saved separately. */
-  get versions(): KeptAnswer[] {
-    return [...this.#kept(), ...this.#backups()].sort((a, b) => b.at - a.at);
+  /** The lasting ones and the others, each newest first. A version may lack a file that was saved separately. */
+  get versions(): [KeptAnswer[], KeptAnswer[]] {
+    const kept = this.#kept();
+    const lasting = this.#lastingAmong(kept);
+    const others = [...kept.filter((one) => !lasting.includes(one)), ...this.#backups()];
+    return [lasting, others.sort((a, b) => b.at - a.at)];
+  }
+
+  /**
+   * `step` is 0 if the exercise has no steps. A reader's short fix can equal our solution, so that counts as the
+   * step's pass unless the reader has passed with other code.
+   */
+  keepPass(answer: Answer, step: number): void {
+    const reason = step ? `passed step ${step}` : "passed";
+    const isTrial = this.#isOurs(answer) && this.#kept().some((one) => one.reason === reason && !this.#isOurs(one));
+    this.keep(answer, isTrial ? `our solution ${reason}` : reason);
   }
 
   keep(answer: Answer, reason: string): void {
@@ -94,7 +113,7 @@ export class SavedAnswer {
     const earlier = this.#kept();
     const added = { ...answer, reason, at: Math.max(Date.now(), (earlier[0]?.at ?? 0) + 1) };
     const all = [added, ...earlier];
-    const lasting = all.filter((one) => LASTING.test(one.reason) && one === all.find((o) => o.reason === one.reason));
+    const lasting = this.#lastingAmong(all);
     const isCopy = (one: KeptAnswer) => one !== [...lasting, ...all].find((other) => areSame(one, other));
     const others = all.filter((one) => !lasting.includes(one) && !isCopy(one)).slice(0, MAX_OTHER_VERSIONS);
     const evicted = all.filter((one) => !lasting.includes(one) && !others.includes(one));
@@ -102,6 +121,24 @@ export class SavedAnswer {
       [`course-version/${this.#id}/${added.at}`]: JSON.stringify({ ...answer, reason }),
       ...Object.fromEntries(evicted.map(({ at }) => [`course-version/${this.#id}/${at}`, null])),
     });
+  }
+
+  /** Whether this is our solution to any step. Pasting may have changed its white space. */
+  #isOurs({ files }: Answer): boolean {
+    const textOf = (one: Files) => this.#names.map((name) => one[name]?.replace(/\s/g, "")).join();
+    return this.#steps.some(({ solution }) => textOf(solution) === textOf(files));
+  }
+
+  /** `versions` has the newest first. */
+  #lastingAmong(versions: KeptAnswer[]): KeptAnswer[] {
+    const lasting = [...new Set(versions.map(({ reason }) => reason))].flatMap((reason) => {
+      const alike = versions.filter((one) => one.reason === reason);
+      if (!PASS.test(reason)) return LASTING.test(reason) ? [alike[0]] : [];
+      const own = alike.filter((one) => !this.#isOurs(one));
+      const [last = alike[0], ...earlier] = own;
+      return earlier.every((one) => areSame(one, last)) ? [last] : [last, ...earlier.slice(-1)];
+    });
+    return versions.filter((one) => lasting.includes(one));
   }
 
   #stepOf(number: number): Step {

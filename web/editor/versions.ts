@@ -2,13 +2,16 @@
 import { button, element } from "./dom.ts";
 import type { KeptAnswer } from "./storage.ts";
 
-const ABOUT =
-  "The last version that passed each step stays here, and so do the last ones before Reset and before an import. " +
-  "Of the others, the newest eight are kept.";
+const LASTING = "Your first and last pass of each step stay here, as does your last code before Reset or an import.";
+const OTHERS = "Of the other versions, the newest eight are kept.";
 
 /** `names` are the files of a whole answer. */
-export function listVersions(versions: KeptAnswer[], names: string[], restore: (one: KeptAnswer) => void): Node[] {
-  const items = versions.map((version) => {
+export function listVersions(
+  [lasting, others]: [KeptAnswer[], KeptAnswer[]],
+  names: string[],
+  restore: (one: KeptAnswer) => void,
+): Node[] {
+  const itemOf = (version: KeptAnswer) => {
     const { at, reason, files } = version;
     const when = new Date(at).toLocaleString("en", { dateStyle: "medium", timeStyle: "medium" });
     const lines = Object.values(files).flatMap((text) => text.trimEnd().split("\n")).length;
@@ -17,6 +20,7 @@ export function listVersions(versions: KeptAnswer[], names: string[], restore: (
     offer.ariaLabel = `Restore: ${reason}, ${when}`;
     const size = `${lines} ${lines === 1 ? "line" : "lines"}`;
     return element("li", {}, offer, " ", element("strong", {}, reason), `, ${when}, ${size}${part}`);
-  });
-  return [...items, element("li", {}, items.length > 0 ? ABOUT : `None yet. ${ABOUT}`)];
+  };
+  const about = element("li", {}, lasting.length + others.length > 0 ? LASTING : `None yet. ${LASTING}`);
+  return [about, ...lasting.map(itemOf), element("li", {}, OTHERS), ...others.map(itemOf)];
 }

@@ -1,7 +1,7 @@
 // The panels that open on request: the diagram, the events, the state, the promises and the plan.
 // The viewer draws the map and the table.
 import { keep, setAttribute, setText } from "../../lib/page/part.js";
-import { button, element } from "../editor/dom.ts";
+import { button, element, withWholeFlags } from "../editor/dom.ts";
 import { Diagram } from "./diagram.ts";
 import { Inspector } from "./inspector.ts";
 import { type Judge, promisesAt } from "./promises.ts";
@@ -41,6 +41,7 @@ export class Panels {
   readonly #command = element("code", {});
   readonly #plan = element("pre", { tabIndex: 0 });
   readonly #download = element("a", { download: "plan.txt" }, "plan.txt");
+  readonly #getPlan = element("span", {}, "download ", this.#download, " and ");
   /** The filter that the diagram has applied. */
   #applied: Filter | undefined;
 
@@ -57,7 +58,7 @@ export class Panels {
       this.#plan,
       element("p", {}, "The plan is this run's script. A line that starts with a time is a request or a fault; " +
         "the others configure the simulator. The hash is a checksum of all that happened."),
-      element("p", {}, "With the course installed, download ", this.#download, " and run ", this.#command, "."),
+      element("p", {}, "With the course installed, ", this.#getPlan, "run ", this.#command, "."),
     );
     const bodies: Partial<Record<Panel, HTMLElement>> = {
       diagram: this.diagram.element,
@@ -100,7 +101,8 @@ export class Panels {
     // A run of real processes has no hash, no plan and none of the nodes' views.
     for (const name of hash ? [] : (["plan", "table"] as const)) this.#toggles.get(name)?.remove();
     this.#hash.textContent = hash;
-    this.#command.textContent = command;
+    this.#command.replaceChildren(...withWholeFlags(command));
+    this.#getPlan.hidden = !command.includes(this.#download.download); // a seed needs no file
     this.#plan.textContent = plan;
     this.#download.href = `data:text/plain,${encodeURIComponent(plan.toWellFormed())}`;
   }

@@ -1,8 +1,8 @@
-// The editor opens on a definition that the solution changes.
+// The editor opens on a definition that the solution changes, and a solution opens at that change.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { startOf } from '../editor/start.ts';
+import { solutionStartOf, startOf } from '../editor/start.ts';
 import { exportExercises } from '../site/exercises.ts';
 
 /** A line, the lines that are indented below it, and the line that ends them. */
@@ -23,6 +23,21 @@ test('every step opens on code that must change, in every language', () => {
       const opensOnClass = is_investigation || name.startsWith('sandbox-');
       const isRight = opensOnClass ? block.startsWith('class ') : line > 1 && !step.solution[file].includes(block);
       if (!isRight) wrong.push(`${name}, step ${step.step}: ${file}:${line}`);
+    }
+  }
+  assert.deepEqual(wrong, []);
+});
+
+test("every solution opens within a few lines of a change, and never in the file's description", () => {
+  const wrong = [];
+  for (const { name, languages } of exportExercises()) {
+    for (const step of Object.values(languages).flatMap(({ steps }) => steps)) {
+      const [file] = startOf(step, step.starter);
+      if (step.solution[file] === step.starter[file]) continue;
+      const line = solutionStartOf(step, file);
+      const lines = step.solution[file].split('\n');
+      const isOld = step.starter[file].includes(lines.slice(Math.max(line - 4, 0), line + 6).join('\n'));
+      if (line <= lines.indexOf('') || isOld) wrong.push(`${name}, step ${step.step}: ${file}:${line}`);
     }
   }
   assert.deepEqual(wrong, []);

@@ -1,9 +1,12 @@
 // Where the reader last worked, and where "Continue" therefore leads. Using an editor, a playground or a checkbox moves
-// the place at once. Reading moves it after a while, so that looking something up does not.
+// the place at once. Reading moves it after a while, but never in a search result or a shared run, so that looking
+// something up does not.
 /// <reference path="progress.js" />
 // biome-ignore lint/correctness/noUnusedVariables: the other scripts use it
 const place = (() => {
   const KEY = 'course-last-page';
+  /** Holds TIME PLACE. An older copy of the course moves the place without it, so it counts only for that place. */
+  const TIME_KEY = 'course-last-page-time';
   const READING_ON_MS = 1000;
   const READING_ELSEWHERE_MS = 60_000;
   const WORK = 'lab-exercise, lab-playground, .mark, #next ~ p a';
@@ -50,30 +53,44 @@ const place = (() => {
     return page && { ...page, href: course.root + page.name };
   }
 
+  /** @type {(load: (key: string) => string | null | undefined) => number} NaN if the place has no time */
+  function timeOf(load) {
+    const [, time, value] = load(TIME_KEY)?.match(/^(\d+) (.*)/) ?? [];
+    return value === load(KEY) ? Number(time) : NaN;
+  }
+
   /**
-   * Whether `value` is a place on a later page than the saved one: on the route if both are on it, or else in the book.
-   * @type {(value: string, route?: Page[]) => boolean}
+   * Whether an export's place is newer than the saved one. If either has no time, that means on a later page: of the
+   * route if both are on it, or else of the book.
+   * @type {(items: Record<string, string>, route?: Page[]) => boolean}
    */
-  function isAhead(value, route = []) {
+  function isNewer(items, route = []) {
+    const value = items[KEY] ?? '';
+    const lead = timeOf((key) => items[key]) - timeOf(stored.load);
+    if (!Number.isNaN(lead)) return lead > 0 && indexIn(pages, value) >= 0;
     const list = indexIn(route) >= 0 && indexIn(route, value) >= 0 ? route : pages;
     return indexIn(list, value) > indexIn(list);
   }
+
+  /** @param {string} value */
+  const moveTo = (value) => stored.save({ [KEY]: value, [TIME_KEY]: `${Date.now()} ${value}` });
 
   /** @type {(heading: Element | undefined, edited?: string) => void} */
   function save(heading, edited) {
     if (!heading) return;
     const here = `${progress.page}#${heading.id}`;
-    if (!progress.listed(progress.KEYS.done).has(progress.page)) stored.save({ [KEY]: here });
-    else if (edited && isUnsolved(here, edited)) stored.save({ [KEY]: `${here}#${edited}` });
+    if (!progress.listed(progress.KEYS.done).has(progress.page)) moveTo(here);
+    else if (edited && isUnsolved(here, edited)) moveTo(`${here}#${edited}`);
   }
 
   /** @param {Page[]} [route] */
   function track(route) {
-    let delay = !isSaved() || next(route)?.name === progress.page ? READING_ON_MS : READING_ELSEWHERE_MS;
+    let delay = next(route)?.name === progress.page ? READING_ON_MS : READING_ELSEWHERE_MS;
+    let isLookingUp = new URLSearchParams(location.search).has('highlight') || location.hash.startsWith('#play=');
     let timer = 0;
     let section = headingInView();
     addEventListener('scroll', () => {
-      if (section === headingInView()) return;
+      if (isLookingUp || section === headingInView()) return;
       section = headingInView();
       clearTimeout(timer);
       // The search jumps to the top of the page.
@@ -85,11 +102,12 @@ const place = (() => {
       if (!widget) return;
       clearTimeout(timer);
       delay = READING_ELSEWHERE_MS;
+      isLookingUp = false;
       const above = headings().filter((one) => one.compareDocumentPosition(widget) & Node.DOCUMENT_POSITION_FOLLOWING);
       save(above.at(-1), event instanceof CustomEvent ? progress.idOf(widget, event.detail.step) : undefined);
     }
     for (const type of ['click', 'keydown', 'input', 'lab-edit']) addEventListener(type, onWork, true);
   }
 
-  return { KEY, next, track, isSaved, forget, indexIn, isAhead, headingInView };
+  return { KEY, TIME_KEY, next, track, isSaved, forget, indexIn, isNewer, headingInView };
 })();

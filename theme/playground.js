@@ -93,11 +93,15 @@ const startWidget = (() => {
   });
 
   const playgrounds = [...document.querySelectorAll('lab-playground')];
+  const editors = [...document.querySelectorAll('lab-exercise')];
   function startLinked() {
     for (const one of playgrounds.filter((one) => location.hash.startsWith(`#play=${one.getAttribute('name')}&`))) {
       course.unfold(one);
       start(one);
     }
+    const editor = editors.find((one) => location.hash === `#editor=${one.getAttribute('name')}`);
+    if (editor) course.unfold(editor);
+    editor?.scrollIntoView();
   }
   addEventListener('hashchange', startLinked);
   startLinked();

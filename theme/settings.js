@@ -22,6 +22,7 @@ const course = (() => {
       initial: isServed ? 'machine' : 'browser',
     },
   };
+  const THEME_KEY = 'mdbook-theme';
   const chosen = document.documentElement.dataset;
 
   /**
@@ -98,14 +99,21 @@ const course = (() => {
     return true;
   }
 
+  /** mdBook reads its saved theme only when a page loads, and changes the theme only through its menu. */
+  function applyTheme() {
+    const item = document.getElementById(`mdbook-theme-${stored.load(THEME_KEY) ?? 'default_theme'}`);
+    if (item?.matches('.theme:not(.theme-selected)')) item.click();
+  }
+
   apply();
   const isTextOnly = detectTextOnly();
-  addEventListener('storage', apply); // chosen in another window
+  // Chosen in another window, by an import, or before Back resumed this page.
+  for (const listener of [apply, applyTheme]) addEventListener('storage', listener);
   document.addEventListener('lab-language', (event) => {
     choose('language', /** @type {CustomEvent<string>} */ (event).detail, /** @type {Element} */ (event.target));
   });
   const selects = make('div', { className: 'settings' }, selectFor('language'), selectFor('way'));
   document.querySelector('.right-buttons')?.before(selects);
 
-  return { SETTINGS, isServed, hasBuilder, isTextOnly, root, make, unfold, choose, follow };
+  return { SETTINGS, THEME_KEY, isServed, hasBuilder, isTextOnly, root, make, unfold, choose, follow };
 })();

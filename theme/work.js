@@ -9,12 +9,17 @@
   const KEY = /^course-[\w-]+(\/.{1,300})?$/;
   const LISTS = [progress.KEYS.done, progress.KEYS.solved];
   const ANSWER = /^course-answer\/([^/]+)\/([^/]+\.(\w+))$/;
+  const THEME = 'course-theme'; // its name in a file, where every key begins with course-
+  const TITLES_TIMEOUT_MS = 10_000;
+  /** @type {Record<string, string>} */
+  const LANGUAGES = { cpp: 'C++', py: 'Python', ts: 'TypeScript' };
   const NOT_AN_EXPORT = 'This is not a file that "Export my work" wrote, or it is damaged.';
   /** @type {Record<string, string>} */
   const STORAGE_ERRORS = {
     SecurityError: 'This browser blocks storage for this site.',
     QuotaExceededError: 'This browser has no room for the work in this file.',
   };
+  /** @typedef {(Node | string)[]} Message */
   /** @typedef {{writes: Record<string, string | null>, news: string[]}} Plan what to store, and what to say */
   const status = make('p', { role: 'status' });
 
@@ -23,11 +28,12 @@
     const items = Object.fromEntries(keys.map((key) => [key, stored.load(key)]));
     // Another address may have another default, whose editors would not show the reader's code.
     items[course.SETTINGS.language.key] = document.documentElement.dataset.language ?? '';
+    items[THEME] = stored.load(course.THEME_KEY) ?? '';
     for (const key of LISTS) items[key] = JSON.stringify([...progress.listed(key)]);
     const href = URL.createObjectURL(new Blob([JSON.stringify({ format: FORMAT, items }, null, 1)]));
     const download = `course-work-${new Date().toISOString().slice(0, 10)}.json`;
     make('a', { href, download }).click();
-    return `Your work is in ${download}, among your downloads.`;
+    return [`Your work is in ${download}, among your downloads.`];
   }
 
   /** @type {(entry: [string, unknown]) => boolean} */
@@ -73,15 +79,15 @@
   }
 
   /**
-   * An answer in the file replaces the whole answer here, which becomes a version.
-   * @type {(items: Record<string, string>, plan: Plan) => void}
+   * An answer in the file replaces the whole answer here, which becomes a version. Returns the replaced ones.
+   * @type {(items: Record<string, string>, plan: Plan) => string[]}
    */
   function mergeAnswers(items, { writes, news }) {
     const keys = [...stored.keys(), ...Object.keys(items)];
     const times = keys.map((key) => Number(key.match(/^course-version\/.*\/(\d{1,15})$/)?.[1] ?? 0) + 1);
     const own = answersIn(stored.keys(), stored.load);
     const imported = answersIn(Object.keys(items), (key) => items[key]);
-    const replaced = new Set();
+    const replaced = [];
     for (const [id, theirs] of imported) {
       const [files, [exercise], startKey] = [own.get(id), id.split('/'), `course-start/${id}`];
       writes[startKey] = items[startKey] ?? null;
@@ -89,11 +95,29 @@
       for (const name of Object.keys(files)) writes[`course-answer/${exercise}/${name}`] = theirs[name] ?? null;
       const version = { files, start: Number(stored.load(startKey)), reason: 'before an import' };
       writes[`course-version/${id}/${Math.max(Date.now(), ...times)}`] = JSON.stringify(version);
-      replaced.add(exercise);
+      replaced.push(id);
     }
     news.push(`Imported your progress and ${imported.size} ${imported.size === 1 ? 'answer' : 'answers'}.`);
-    const names = new Intl.ListFormat('en').format(replaced);
-    if (names) news.push(`This replaced your code for ${names}, which is now under "Versions" in its editor.`);
+    return replaced;
+  }
+
+  /**
+   * Links to the editors of these answers. A book without editors has only the exercises' short names.
+   * @type {(ids: string[]) => Promise<Message>}
+   */
+  async function aboutReplaced(ids) {
+    if (ids.length === 0) return [];
+    /** @type {Record<string, {title: string, href: string}>} */
+    const editors = await fetch(`${course.root}web/editors.json`, { signal: AbortSignal.timeout(TITLES_TIMEOUT_MS) })
+      .then((response) => response.json())
+      .catch(() => ({}));
+    const links = ids.flatMap((id, index) => {
+      const [name, extension] = id.split('/');
+      const { title, href } = editors[name] ?? {};
+      const link = href ? make('a', { href: course.root + href }, title) : name;
+      return [index === 0 ? '' : '; ', link, ` in ${LANGUAGES[extension] ?? extension}`];
+    });
+    return [' This replaced your code for ', ...links, '. That code is now under "Versions" in its editor.'];
   }
 
   /**
@@ -111,20 +135,23 @@
     for (const { key, label, options, initial } of Object.values(course.SETTINGS)) {
       merge(key, `"${label}"`, (value) => Object.entries(options).find(([one]) => one === value)?.[1], initial);
     }
-    merge(routes.KEY, 'Your route', (value) => routes.parse(value)?.title);
+    merge(routes.KEY, 'Your route', (value) => (value === '' ? 'none' : routes.parse(value)?.title));
+    const themes = [...document.querySelectorAll('.theme')];
+    merge(course.THEME_KEY, 'The theme', (name) => themes.find(({ id }) => id === `mdbook-theme-${name}`)?.textContent);
     const route = routes.parse(writes[routes.KEY] ?? null) ?? routes.followed();
-    if (!place.isAhead(items[place.KEY] ?? '', route?.pages)) delete writes[place.KEY];
+    if (!place.isNewer(items, route?.pages)) for (const key of [place.KEY, place.TIME_KEY]) delete writes[key];
   }
 
   /** @param {File} file */
   async function importWork(file) {
-    const items = await itemsOf(file);
+    const { [THEME]: theme = '', ...items } = await itemsOf(file);
+    items[course.THEME_KEY] = theme;
     /** @type {Plan} */
     const plan = { writes: { ...items }, news: [] };
     for (const key of LISTS) {
       plan.writes[key] = JSON.stringify([...new Set([...progress.listed(key), ...JSON.parse(items[key] ?? '[]')])]);
     }
-    mergeAnswers(items, plan);
+    const replaced = mergeAnswers(items, plan);
     mergeChoices(items, plan);
     const continuation = () => place.next(routes.followed()?.pages);
     const before = continuation();
@@ -132,13 +159,16 @@
     stored.announce();
     const after = continuation();
     if (after && after.href !== before?.href) plan.news.push(`"Continue" now leads to "${after.title}".`);
-    return plan.news.join(' ');
+    else if (after && items[place.KEY] && items[place.KEY] !== stored.load(place.KEY)) {
+      plan.news.push(`"Continue" still leads to your place in "${after.title}", not to the place in the file.`);
+    }
+    return [plan.news.join(' '), ...(await aboutReplaced(replaced))];
   }
 
-  /** @type {(action: () => string | Promise<string>, output?: Element) => Promise<void>} */
+  /** @type {(action: () => Message | Promise<Message>, output?: Element) => Promise<void>} */
   async function report(action, output = status) {
     try {
-      output.textContent = await action();
+      output.replaceChildren(...(await action()));
     } catch (error) {
       const { name, message } = /** @type {Error} */ (error);
       const cause = STORAGE_ERRORS[name] ?? message;

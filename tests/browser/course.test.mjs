@@ -11,6 +11,7 @@ import { openSite } from './site.mjs';
 const TIMEOUT = { timeout: 900_000 };
 const ANSWER = 'course-answer/hand-out/queue.ts';
 const FORMAT = 'distributed-systems-course/1';
+const WITH_REPOSITORY = '<head><meta name="lab-repository" content="https://example.org/course">';
 
 let site;
 before(async () => {
@@ -29,6 +30,16 @@ async function front(context, stored = {}) {
 }
 
 const storage = (page) => page.evaluate(() => ({ ...localStorage }));
+
+/** Scrolls to a page's summary, and stays for this long. The page's clock must be installed. */
+async function read(page, name, ms) {
+  await page.goto(site.root + name);
+  await page.locator('#summary').evaluate((heading) => {
+    heading.scrollIntoView();
+    dispatchEvent(new Event('scroll'));
+  });
+  await page.clock.fastForward(ms);
+}
 
 async function imported(page, content) {
   const status = page.locator('.work [role=status]');
@@ -160,29 +171,37 @@ test('"Continue" returns to the work, also on a route, until its page is finishe
     await page.goto(site.root);
     return (await page.locator('.start a').evaluate(({ href }) => href)).replace(site.root, '');
   };
-  const read = async (name, ms) => {
-    await page.goto(site.root + name);
-    await page.locator('#summary').evaluate((heading) => {
-      heading.scrollIntoView();
-      dispatchEvent(new Event('scroll'));
-    });
-    await page.clock.fastForward(ms);
-  };
   await page.goto(`${site.root}data-store/store-homework.html`);
   await page.getByLabel('I have done this exercise').first().check();
-  await read('consensus/02-raft-overview.html', 5000);
+  await read(page, 'consensus/02-raft-overview.html', 5000);
   assert.match(await continued(), /store-homework.html#exercise-/);
   await page.locator('.start a').click();
   await page.getByLabel('I have finished this page').check();
   assert.equal(await continued(), 'data-store/06-consistency-models.html');
-  await read('consensus/02-raft-overview.html', 120_000);
+  await read(page, 'consensus/02-raft-overview.html', 120_000);
   assert.match(await continued(), /02-raft-overview.html#/);
 
   await page.goto(`${site.root}routes.html`);
   await page.getByRole('link', { name: 'Follow this route' }).first().click();
   const first = await continued();
-  await read(first, 5000);
+  await read(page, first, 5000);
   assert.match(await continued(), new RegExp(`^${first}#.`));
+});
+
+test("looking something up does not set a new visitor's place, but reading the first page does", async (context) => {
+  const page = await front(context);
+  await page.clock.install();
+  const shared = readFileSync('web/tests/released/links-7242259.txt', 'utf8').match(/.*#play=cut-cable&.*/)[0];
+  for (const [url, ms, label] of [
+    ['consensus/06-state-machine.html', 5000, 'Start session 1'],
+    ['consensus/06-state-machine.html?highlight=split%20brain', 120_000, 'Start session 1'],
+    [shared, 120_000, 'Start session 1'],
+    ['fundamentals/01-what-is-ds.html', 5000, 'Continue: What is a distributed system?'],
+  ]) {
+    await read(page, url, ms);
+    await page.goto(site.root);
+    assert.equal(await page.locator('.start a').innerText(), label, url);
+  }
 });
 
 test('"Continue" returns to an exercise edited on a finished page, until it is done', TIMEOUT, async (context) => {
@@ -232,8 +251,7 @@ test('an export opens in another browser, whose own progress and code are kept',
   assert.equal(await second.getByLabel('Language of the course').inputValue(), 'python');
 
   await second.getByLabel('Language of the course').selectOption('typescript');
-  await second.locator('.start a').click();
-  await second.locator('lab-exercise').scrollIntoViewIfNeeded();
+  await second.locator('.work').getByRole('link', { name: 'One photo, one worker' }).click();
   await second.getByRole('button', { name: 'Versions' }).click();
   await second.getByRole('button', { name: 'Restore: before an import' }).click();
   assert.equal((await storage(second))[ANSWER], '// mine');
@@ -288,9 +306,25 @@ test('the front page offers the source, or else a configured repository', async 
   assert.match(listed, /^-rwx.* course\/lab$/m);
   assert.doesNotMatch(listed, /course\/(my|build|\.lab|\.git)\//);
 
-  const meta = '<head><meta name="lab-repository" content="https://example.org/course">';
-  const body = readFileSync(`${BOOK}/index.html`, 'utf8').replace('<head>', meta);
+  const body = readFileSync(`${BOOK}/index.html`, 'utf8').replace('<head>', WITH_REPOSITORY);
   await page.route(site.root, (route) => route.fulfill({ body, contentType: 'text/html' }));
   await page.reload();
   assert.match(await page.locator('.source').innerText(), /git clone https:\/\/example\.org\/course course/);
+});
+
+test("each system's first steps get the course in the way that this copy offers", async (context) => {
+  const page = await front(context);
+  const url = `${site.root}reference/prerequisites.html`;
+  const lists = page.locator(':is(#linux, #macos, #windows-with-wsl-2) + ol');
+  await page.goto(url);
+  await lists.last().locator('a[download]').waitFor();
+  const links = await lists.locator('a[download]').evaluateAll((all) => all.map(({ href }) => href));
+  assert.deepEqual(links, Array(3).fill(`${site.root}web/course.tar.gz`));
+  assert.match(await lists.last().innerText(), /wsl --install.*tar .*\/mnt\/c\/Users.*\.\/lab up.*minutes/s);
+
+  const body = readFileSync(`${BOOK}/reference/prerequisites.html`, 'utf8').replace('<head>', WITH_REPOSITORY);
+  await page.route(url, (route) => route.fulfill({ body, contentType: 'text/html' }));
+  await page.reload();
+  assert.equal(await lists.getByText('git clone https://example.org/course ~/course').count(), 3);
+  assert.equal(await lists.getByText('course.tar.gz').count(), 0);
 });

@@ -1,5 +1,5 @@
-// The reader's work is never lost: answers, their versions, exports, and what 0.9.0 stored. Each browser has its own
-// storage, so these tests run in all three. Their keys and pastes are events that a script sends.
+// The reader's work is never lost: answers, their versions, exports, and what earlier releases stored. Each browser has
+// its own storage, so these tests run in all three. Their keys and pastes are events that a script sends.
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { after, before, beforeEach, describe, test } from 'node:test';
@@ -9,7 +9,8 @@ import { openSite } from './site.mjs';
 
 const TIMEOUT = { timeout: 900_000 };
 const FORMAT = 'distributed-systems-course/1';
-const released = (name) => readFileSync(`web/tests/released/${name}-8610f87.json`, 'utf8');
+const OFFER = 'Restore the replaced code';
+const released = (name, commit = '8610f87') => readFileSync(`web/tests/released/${name}-${commit}.json`, 'utf8');
 
 let site;
 let tab;
@@ -69,6 +70,14 @@ function controlsOf(host) {
         links.push(...document.querySelectorAll(`${at} a[download]`));
         return Object.fromEntries(links.map((one) => [one.download, decodeURIComponent(one.href.split(',')[1])]));
       }, host),
+    /** The reasons in the order of the list. */
+    async versions() {
+      await press('Versions');
+      const textsOf = (at) => [...document.querySelectorAll(at)].map((one) => one.textContent);
+      const reasons = await tab.run(textsOf, `${host} .ex-versions strong`);
+      await press('Versions');
+      return reasons;
+    },
     async restore(reason, index = 0) {
       await press('Versions');
       const offers = `${host} [aria-label^="Restore: ${reason},"]`;
@@ -130,7 +139,22 @@ for (const browser of ['Chromium', 'Firefox', 'WebKit']) {
       }
     });
 
-    test('an answer of two files is saved, reset, undone and restored as a whole', TIMEOUT, async () => {
+    test("the reader's first and last pass outlast our solution, and are listed first", TIMEOUT, async () => {
+      const editor = await edit('hand-out', 'typescript');
+      const own = (name) => ({ 'queue.ts': `${editor.solution['queue.ts']}// ${name}` });
+      const pastedSolution = { 'queue.ts': `${editor.solution['queue.ts']}\n` };
+      for (const files of [editor.solution, own('first'), own('second'), own('last'), pastedSolution]) {
+        assert.match(await editor.check(files), /^Passed/);
+      }
+      for (let paste = 0; paste < 12; paste++) await editor.overwrite(`// ${paste} ${'x'.repeat(300)}`);
+      assert.deepEqual(await editor.versions(), ['passed', 'passed', ...Array(8).fill('before a large deletion')]);
+      for (const [index, name] of ['last', 'first'].entries()) {
+        await editor.restore('passed', index);
+        assert.deepEqual(await editor.files(), own(name));
+      }
+    });
+
+    test('an answer of two files is saved, reset and restored as a whole', TIMEOUT, async () => {
       const editor = await edit('broadcast', 'c++');
       const own = { 'chat.hpp': '// my header', 'chat.cpp': '// my source' };
       await editor.overwrite(own['chat.cpp']);
@@ -138,15 +162,64 @@ for (const browser of ['Chromium', 'Firefox', 'WebKit']) {
       await editor.press('chat.hpp');
       await editor.overwrite(own['chat.hpp']);
       await editor.press('Reset');
-      for (const [key, files] of [['z', own], ['y', editor.starter], ['z', own]]) {
-        await editor.key(key);
-        assert.deepEqual(await editor.files(), files);
-      }
-      await editor.key('z'); // the file's own history goes on
-      assert.deepEqual(await editor.files(), { ...own, 'chat.cpp': editor.starter['chat.cpp'] });
+      await editor.key('z');
+      assert.deepEqual(Object.keys(await storage()).filter((key) => key.startsWith('course-answer/')), []);
+      await editor.press(OFFER);
+      await editor.key('z');
+      assert.deepEqual(await editor.files(), own);
+      await editor.press('Reset');
       const reloaded = await edit('broadcast', 'c++');
       await reloaded.restore('before Reset');
       assert.deepEqual(await reloaded.files(), own);
+    });
+
+    test('the button after a restore keeps the current code, and lasts until the next change', TIMEOUT, async () => {
+      const editor = await edit('hand-out', 'python');
+      await editor.overwrite('# older');
+      await editor.press('Reset');
+      await editor.overwrite('# newer');
+      await editor.restore('before Reset');
+      for (const text of ['# newer', '# older']) {
+        await editor.press(OFFER);
+        assert.equal((await storage())['course-answer/hand-out/queue.py'], text);
+      }
+      await editor.paste('!');
+      assert.match(await editor.text('.ex-note[aria-live]'), /^Your work is saved/);
+      await editor.restore('before a restore');
+      assert.deepEqual(await editor.files(), { 'queue.py': '# newer' });
+    });
+
+    test('an import takes the newer place, wherever it is in the book', TIMEOUT, async () => {
+      const [early, late] = ['fundamentals/03-queue-pattern.html', 'consensus/04-leader-election.html'];
+      const tick = async (page, index) => {
+        await tab.goto(site.root + page);
+        await tab.run((which) => document.querySelectorAll('.mark input')[which].click(), index);
+        const place = (await storage())['course-last-page'];
+        await tab.goto(site.root);
+        return { place, file: await exported(), items: await storage() };
+      };
+      const [oldest, older, newest] = [await tick(late, 0), await tick(early, 0), await tick(early, 1)];
+      // An older copy of the course moves the place, and leaves the time as it was.
+      const untimed = { items: { ...newest.items, 'course-last-page': older.place } };
+      for (const [own, theirs, expected, message] of [
+        [oldest, older, older, /now leads to "The queue pattern"/],
+        [older, newest, newest, /now leads to "The queue pattern"/],
+        [newest, oldest, newest, /still leads to your place in "The queue pattern"/],
+        [untimed, oldest, oldest, /now leads to "Leader election in Raft"/],
+      ]) {
+        await startWith(own.items);
+        assert.match(await imported(theirs.file), message);
+        assert.equal(await tab.run(() => document.querySelector('.start a').href), site.root + expected.place);
+      }
+    });
+
+    test('an import keeps a chosen theme, and does not follow a route that the reader has left', TIMEOUT, async () => {
+      await startWith({ 'mdbook-theme': 'coal', 'course-route': '' });
+      const items = { 'course-theme': 'navy', 'course-route': JSON.parse(released('storage'))['lab-route'] };
+      const message = await imported(JSON.stringify({ format: FORMAT, items }));
+      assert.match(message, /route is still "none".*theme is still "Coal"; the file has "Navy"/);
+      const kept = await storage();
+      assert.deepEqual([kept['mdbook-theme'], kept['course-route']], ['coal', '']);
     });
 
     test('with full storage, no file is saved, and the page says so until there is room', TIMEOUT, async () => {
@@ -205,6 +278,7 @@ for (const browser of ['Chromium', 'Firefox', 'WebKit']) {
       await editor.overwrite('# mine');
       await editor.press('Reset');
       await tab.run(() => course.choose('way', 'machine'));
+      await tab.run(() => document.querySelector('#mdbook-theme-navy').click());
       await tab.goto(`${site.root}routes.html`);
       await tab.run(() => {
         const route = document.querySelector('#consensus-only ~ .route');
@@ -217,6 +291,7 @@ for (const browser of ['Chromium', 'Firefox', 'WebKit']) {
       await startWith({});
       assert.match(await imported(file), /now "Python".*now "On your machine".*route is now "Consensus only"/);
       assert.equal(await textOf('.start a'), 'Continue: What is consensus?');
+      assert.ok(await tab.run(() => document.documentElement.classList.contains('navy')));
       await tab.run(() => course.choose('way', 'browser'));
       const elsewhere = await edit('hand-out', 'python');
       await elsewhere.restore('before Reset');
@@ -233,7 +308,7 @@ for (const browser of ['Chromium', 'Firefox', 'WebKit']) {
       });
       const place = await textOf('.start a');
       const message = await imported(released('export'));
-      assert.match(message, /your code for broadcast,.*still "Python"; the file has "C\+\+"/);
+      assert.match(message, /still "Python"; the file has "C\+\+".*your code for The broadcast in C\+\+/);
       assert.deepEqual([await textOf('.start a'), (await storage())['course-language']], [place, 'python']);
       const editor = await edit('broadcast', 'c++');
       assert.equal((await editor.files())['chat.hpp'], editor.starter['chat.hpp']);
@@ -242,6 +317,21 @@ for (const browser of ['Chromium', 'Firefox', 'WebKit']) {
     });
 
     for (const kind of ['storage', 'export']) {
+      test(`the ${kind} of 0.10.0 opens with its answers, versions and place`, TIMEOUT, async () => {
+        const content = released(kind, 'bc5e891');
+        await (kind === 'export' ? imported(content) : startWith(JSON.parse(content)));
+        assert.equal(await textOf('.start a'), 'Continue: Message passing');
+        const editor = await edit('hand-out', 'typescript');
+        const ending = async () => (await editor.files())['queue.ts'].split('\n').at(-1);
+        assert.equal(await ending(), '// current');
+        const reasons = ['before Reset', 'passed', 'before a restore'];
+        assert.deepEqual(await editor.versions(), reasons);
+        for (const reason of reasons.toReversed()) {
+          await editor.restore(reason);
+          assert.equal(await ending(), `// ${reason}`);
+        }
+      });
+
       test(`the ${kind} of 0.9.0 opens with its answers, backups and place`, TIMEOUT, async () => {
         await (kind === 'export' ? imported(released(kind)) : startWith(JSON.parse(released(kind))));
         assert.equal(await textOf('.start a'), 'Continue: Message passing');

@@ -174,3 +174,13 @@ test('a diagram prints in the same colors from the dark theme as from the light 
   assert.ok(printed[0].length > 0);
   assert.deepEqual(printed[1], printed[0]);
 });
+
+test('a page that Back resumes takes the theme that was chosen since', async () => {
+  const page = await book.page();
+  await visit(page, '/routes.html');
+  await page.evaluate(() => {
+    localStorage.setItem('mdbook-theme', 'navy');
+    dispatchEvent(new PageTransitionEvent('pageshow', { persisted: true }));
+  });
+  assert.match(await page.locator('html').getAttribute('class'), /\bnavy\b/);
+});

@@ -24,6 +24,18 @@ export function exportExercises(): Exported[] {
   return JSON.parse(output("tools/exercise/exercise", "export"));
 }
 
+/** The title and the address of each exercise's editor, for an import's message in theme/work.js. */
+export function publishEditorLinks(exercises: Exported[]): void {
+  const links = exercises.map(({ name, title, system, languages }) => {
+    const page = Object.values(languages)[0].steps[0].page.replace(/md$/, "html");
+    const link = name.startsWith(SANDBOX)
+      ? { title: `Sandbox: ${system}`, href: `${page}#${system}` }
+      : { title, href: `${page}#editor=${name}` };
+    return [name, link];
+  });
+  publish("editors.json", JSON.stringify(Object.fromEntries(links)));
+}
+
 /** `files` maps a path in the archive to a path on this machine. */
 function publishArchive(name: string, files: [string, string][]): void {
   const contents = () => files.map(([path, source]): [string, Uint8Array] => [path, readFileSync(source)]);

@@ -2,7 +2,7 @@
 import { existsSync } from "node:fs";
 import { isWorkload } from "../editor/exercise.ts";
 import { buildBundles } from "./bundles.ts";
-import { buildExercise, exportExercises, publishLanguages } from "./exercises.ts";
+import { buildExercise, exportExercises, publishEditorLinks, publishLanguages } from "./exercises.ts";
 import { buildCheckers, buildSystem, systems } from "./modules.ts";
 import { publish } from "./publish.ts";
 import { publishSource } from "./source.ts";
@@ -32,6 +32,7 @@ const groups = new Map([
   ["workloads", [...parts.keys()].filter((name) => name.startsWith("exercise:sandbox-"))],
 ]);
 publish("parts.json", JSON.stringify([...groups.keys(), ...parts.keys()])); // what a page may ask ./lab up for
+publishEditorLinks(exercises);
 const asked = process.argv.slice(2).flatMap((name) => groups.get(name) ?? name);
 for (const name of asked.length > 0 ? asked : parts.keys()) {
   try {

@@ -187,6 +187,23 @@ test('a played solution is not reported as solved, and the run continues past it
   await page.locator(`${host} .pg-clock`, { hasText: /^1\d\./ }).waitFor();
 });
 
+test('a shared run is recorded for its author after a reload, but not for others', TIMEOUT, async (context) => {
+  const [own, other] = [await inChromium(context), await inChromium(context)];
+  const { host, play } = await openPlayground(tabOf(own), 'two-orders');
+  const solved = (page) => page.evaluate(() => [...progress.listed('course-solved')]);
+  await play(...SOLUTIONS['two-orders'], 'Copy link');
+  assert.deepEqual(await solved(own), []);
+  await other.goto(own.url());
+  await own.reload();
+  for (const page of [own, other]) {
+    const ready = page.locator(`${host} .pg-frame:not([aria-busy])`);
+    await ready.getByRole('button', { name: 'Skip to the result' }).click();
+    await page.locator(`${host} .pg-verdict`, { hasText: /^Solved/ }).waitFor();
+  }
+  assert.deepEqual([await solved(own), await solved(other)], [['playground/two-orders/0'], []]);
+  assert.equal(await other.locator(host).getByText('so it is not recorded').isVisible(), true);
+});
+
 test('on a phone, a tap brings the picture into view, and an arrow key steps', TIMEOUT, async (context) => {
   const page = await inChromium(context, { size: [390, 700] });
   await page.emulateMedia({ reducedMotion: 'reduce' });

@@ -33,13 +33,14 @@ export interface Setup {
 
 interface State {
   outcome: Outcome;
-  /** False if the plan came from a link or from "Play a solution". */
+  /** False if the plan came from somebody else's link or from "Play a solution". */
   isOwn: boolean;
 }
 
 const MAX_UNDO = 100;
 /** After an action, a paused clock moves on by this part of a latency, so that its messages are in sight. */
 const NUDGE = 0.35;
+const NOT_OWN = 'This run came from a link or our solution, so it is not recorded. "Start over" begins your own.';
 
 const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
 
@@ -104,7 +105,8 @@ export class Session {
       const shared = name && parseFragment(location.hash, name, scenario);
       if (!shared) return false;
       this.viewer.transport.pause();
-      this.#enqueue(async () => this.#change(await this.#simulate(shared), shared.ms * 1000, false), failure);
+      const isOwn = history.state?.isOwnRun === true; // after "Copy link" and a reload
+      this.#enqueue(async () => this.#change(await this.#simulate(shared), shared.ms * 1000, isOwn), failure);
     } catch (error) {
       this.#notify(`${failure} ${messageOf(error)}`);
     }
@@ -119,7 +121,11 @@ export class Session {
     const { outcome, isOwn } = this.#state;
     this.#brief.draw(outcome, now);
     const isSolved = now >= (outcome.solved ?? Infinity) && outcome.attempt.stage === this.#setup.scenario.stage;
-    if (!isSolved || !isOwn || this.#hasReported) return;
+    if (!isSolved || this.#hasReported) return;
+    if (!isOwn) {
+      if (this.#notice.textContent === "") this.#notify(NOT_OWN);
+      return;
+    }
     this.#hasReported = true;
     this.viewer.element.parentElement?.dispatchEvent(new CustomEvent("lab-solved", { bubbles: true }));
   }
@@ -243,7 +249,8 @@ export class Session {
 
   async #share(name: string): Promise<void> {
     const ms = Math.ceil(this.viewer.transport.now / 1000);
-    history.replaceState(null, "", fragmentOf(name, { ...this.#state.outcome.attempt, ms }));
+    const { outcome, isOwn } = this.#state;
+    history.replaceState({ isOwnRun: isOwn }, "", fragmentOf(name, { ...outcome.attempt, ms }));
     try {
       await navigator.clipboard.writeText(location.href);
       this.#notify("The link to this run is copied.");

@@ -7,11 +7,16 @@
   const START = /\.\/lab exercise (?:start|reset|solution) [\w-]+(?![\w-]|.* --in\b)/g;
   const COMPOSE_UP = /(?<=\$ )docker compose -f examples\/\S+ up\b/g;
   const CPP_FILES = /(?<=^Yours: my\/\S+) +\(\w+\.[ch]pp.*/gm;
+  const FLAG = /(?<![\w-])(--?[a-z][\w-]*)/i;
+
+  /** @param {string} flag */
+  const whole = (flag) => course.make('span', { className: 'flag' }, flag);
 
   const codes = [...document.querySelectorAll('main code')];
   codes.forEach(markCppFiles);
   const flags = codes.flatMap(addFlags);
   const variables = codes.flatMap(addVariables);
+  for (const code of codes) if (!code.closest('pre')) keepFlagsWhole(code);
   const transcripts = new Set([...flags, ...variables].flatMap((span) => span.closest('pre:not(.tabs pre)') ?? []));
   const listings = Array.from(document.querySelectorAll('main .tabs'), listingPanels);
   const groups = [...listings, ...Array.from(transcripts, commandPanel)].map(addTabs);
@@ -30,6 +35,16 @@
       range.setEndBefore(insertSpan(code, files.index + files[0].length));
       span.dataset.only = 'cpp';
       span.append(range.extractContents());
+    }
+  }
+
+  /**
+   * A line would otherwise break after the hyphens of a flag, such as --step.
+   * @param {Element} code
+   */
+  function keepFlagsWhole(code) {
+    for (const text of [...code.childNodes].filter((node) => node instanceof Text)) {
+      text.replaceWith(...text.data.split(FLAG).map((part, index) => (index % 2 === 0 ? part : whole(part))));
     }
   }
 
@@ -140,7 +155,7 @@
 
   /** @param {string} language */
   function show(language) {
-    for (const flag of flags) flag.textContent = language === 'cpp' ? '' : ` --in ${language}`;
+    for (const flag of flags) flag.replaceChildren(...(language === 'cpp' ? [] : [' ', whole('--in'), ` ${language}`]));
     for (const variable of variables) variable.textContent = language === 'cpp' ? '' : `LAB_LANGUAGE=${language} `;
     for (const name of names) name.textContent = name.getAttribute(`data-${language}`) ?? name.getAttribute('data-cpp');
     for (const group of groups) {

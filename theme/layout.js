@@ -1,5 +1,6 @@
 // Arranges a page for the chosen way: folds the steps of the other way, and puts an exercise's text beside its editor.
-// It also gives an editor the sidebar's width, prepares tables for a phone, and marks choices as right or wrong.
+// It also gives an editor the sidebar's width, keeps the menu bar at the top, prepares tables for a phone, and marks
+// choices as right or wrong.
 /// <reference path="settings.js" />
 (() => {
   const { make } = course;
@@ -72,8 +73,16 @@
     // If the editor has only now moved beside its text, show the beginning of that text, which is the task.
     if (getComputedStyle(frame).position !== position) frame.closest('.bench')?.scrollIntoView();
     frame.scrollIntoView({ block: 'nearest' });
-    document.dispatchEvent(new Event('scroll')); // after a single jump, mdBook leaves its menu bar in mid-screen
     document.documentElement.classList.remove('sidebar-resizing');
+  }
+
+  /**
+   * After a single jump upward, mdBook leaves its menu bar in mid-screen until the next scroll event.
+   * @param {Event} event
+   */
+  function keepMenuBarAtTop({ isTrusted }) {
+    const top = document.getElementById('mdbook-menu-bar')?.getBoundingClientRect().top ?? 0;
+    if (isTrusted && top > 0) document.dispatchEvent(new Event('scroll'));
   }
 
   /**
@@ -100,6 +109,7 @@
   for (const block of document.querySelectorAll('main .in-browser')) addFold(block, 'browser');
   for (const editor of document.querySelectorAll('main lab-exercise:not([name=sandbox])')) addBench(editor);
   for (const type of ['pointerup', 'click', 'keydown']) document.addEventListener(type, makeRoomForCode, true);
+  document.addEventListener('scroll', keepMenuBarAtTop);
 
   for (const { lastChild: text } of document.querySelectorAll('main [id^="exercise-"] > a')) {
     const at = text?.textContent?.search(/\(\d+ minutes\)$/) ?? -1;

@@ -41,7 +41,6 @@ addEventListener('load', () => {
     const [id, top] = JSON.parse(position || sessionStorage.getItem(KEY) || '[]');
     const heading = document.getElementById(id);
     if (heading) scrollBy(0, heading.getBoundingClientRect().top - top);
-    document.dispatchEvent(new Event('scroll')); // for mdBook's menu bar, as in layout.js
   }
 
   /** @param {Event} event */

@@ -79,6 +79,50 @@ test('a table of sentences fits on a phone, and each cell has its heading', asyn
   assert.equal(await cell.evaluate((box) => getComputedStyle(box, '::before').content), `"${heading}" / ""`);
 });
 
+test('inline code does not wrap inside a flag', async () => {
+  const page = await book.page();
+  await visit(page, '/consensus/05-log-replication.html');
+  const lineCounts = await page.evaluate(() => {
+    course.choose('language', 'python');
+    const flags = [];
+    for (const code of document.querySelectorAll('main :not(pre) > code')) {
+      course.unfold(code);
+      code.style = 'display: block; width: 0; overflow-wrap: normal'; // so it wraps wherever it may
+      const texts = document.createTreeWalker(code, NodeFilter.SHOW_TEXT);
+      while (texts.nextNode()) {
+        for (const { 0: flag, index } of texts.currentNode.data.matchAll(/--\w+/g)) {
+          const range = new Range();
+          range.setStart(texts.currentNode, index);
+          range.setEnd(texts.currentNode, index + flag.length);
+          flags.push(range.getClientRects().length);
+        }
+      }
+    }
+    return flags;
+  });
+  assert.equal(Math.max(...lineCounts), 1);
+});
+
+test("on a phone, the bar's buttons and menus are large enough for a finger", async () => {
+  const page = await book.page({ size: [390, 800] });
+  await visit(page, '/routes.html');
+  const targets = await page.locator('#mdbook-menu-bar :is(.icon-button, select):visible').all();
+  const boxes = await Promise.all(targets.map((one) => one.boundingBox()));
+  assert.equal(boxes.filter(({ x, width, height }) => Math.min(width, height) >= 44 && x + width <= 390).length, 5);
+});
+
+test('after a jump upward, the bar is at the top of the window', async () => {
+  const page = await book.page({ size: [800, 800] }); // beside the sidebar, it never leaves the top
+  await visit(page, '/routes.html');
+  for (const top of [1000, 800]) {
+    await page.evaluate(async (y) => {
+      scrollTo(0, y);
+      await new Promise((resolve) => document.addEventListener('scroll', resolve, { once: true }));
+    }, top);
+  }
+  assert.ok((await page.locator('#mdbook-menu-bar').boundingBox()).y <= 0);
+});
+
 test('a diagram is drawn anew when the window becomes narrow', async () => {
   const page = await book.page();
   await visit(page, CHAPTERS.find(hasDiagram).url);

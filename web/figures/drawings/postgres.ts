@@ -31,7 +31,8 @@ export const postgres: Figure<"script" | "level"> = {
       ]),
       ...log.flatMap(([who, statement, result], row) => {
         const middle = [xOf(who), 42 + ROW * row] as const;
-        const label = result === "ok" ? statement : `${statement} → ${result}`;
+        const action = statement.replace(/^write/, "append"); // the word of the checker's sentence in the caption
+        const label = result === "ok" ? action : `${action} → ${result}`;
         return [box(middle, 16 + 7 * label.length, 22, TONES[result] ?? "accent"), text(middle, label, "ink", "small")];
       }),
     ];

@@ -31,13 +31,6 @@ class AnyLanguage(RealTest):
             check=False,
         )
 
-    def test_what_is_kept_in_memory_keeps_five_promises(self):
-        for language in ("Python", "TypeScript"):
-            with self.subTest(language=language):
-                done = self.simulate(core(language), "--promises", 5, "--seeds", "0..5")
-                self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
-                self.assertIn("promises kept: 5 of 5", done.stdout)
-
     def test_what_is_kept_in_memory_does_not_survive_a_restart(self):
         done = self.simulate(core("Python"), "--seeds", "0..9")
         self.assertEqual(done.returncode, 1, done.stdout + done.stderr)

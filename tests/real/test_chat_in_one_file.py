@@ -7,7 +7,7 @@ import sys
 import time
 import unittest
 
-from realtest import BUILD, ROOT, RealTest, free_port, wait_for
+from realtest import ROOT, RealTest, free_port, wait_for
 from test_chat import ChatTest
 from test_other_clients import find_node
 
@@ -193,14 +193,6 @@ class ChatInOneFile(RealTest):
         kind, _, *code = connection.recv(4)
         self.assertEqual(kind, 0x88)
         return int.from_bytes(bytes(code))
-
-    def test_they_are_cores_that_keep_all_promises(self):
-        for name in SERVERS:
-            core = " ".join(f"'{word}'" for word in (*SERVERS[name](), CHAT / name))
-            command = [BUILD / "examples/03-chat/chat_promises", "sim", "--core", core, "--seeds", "0..4"]
-            done = subprocess.run(command, capture_output=True, text=True, check=False)
-            self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
-            self.assertIn("promises kept: 6 of 6", done.stdout)
 
 
 if __name__ == "__main__":

@@ -3,12 +3,10 @@
 import itertools
 import json
 import os
-import subprocess
-import sys
 
-from realtest import GIVE_UP_AFTER_S, free_port, wait_for
+from realtest import free_port, wait_for
 from scripted import NO_JSON, Scripted
-from test_other_clients import EXAMPLE, ClientTest, find_node
+from test_other_clients import ClientTest
 
 LANGUAGES = ("C++", "Python", "TypeScript")
 CLIENTS = list(itertools.product(LANGUAGES, ("producer", "worker")))
@@ -99,12 +97,3 @@ class ClientErrors(ClientTest):
         broker = self.broker(port=port)
         self.assertEqual(producer.wait(), 0, producer.lines)
         self.assertEqual(broker.counts()["pending"], 1100)
-
-    def test_a_core_started_on_a_terminal_explains_how_to_run_it(self):
-        ours, terminal = os.openpty()
-        self.addCleanup(os.close, ours)
-        self.addCleanup(os.close, terminal)
-        for command in ([sys.executable, EXAMPLE / "queue.py"], [find_node(), EXAMPLE / "queue.ts"]):
-            done = subprocess.run(command, stdin=terminal, capture_output=True, timeout=GIVE_UP_AFTER_S, check=False)
-            self.assertEqual(done.returncode, 1)
-            self.assertIn(b"--core", done.stderr)

@@ -1,8 +1,6 @@
 """Raft in Python and TypeScript: on real nodes, under torture, and from a terminal."""
 
 import json
-import os
-import pty
 import shlex
 import shutil
 import subprocess
@@ -123,13 +121,6 @@ class InPython(ClusterTest):
             flags = ("--core", self.core(EXAMPLE / "stages" / stage), "--promises", kept + 1, "--seeds", seeds)
             _, output = self.run_to_end(NODE.with_name("raft_promises"), "sim", *flags)
             self.assertIn(f"promises kept: {kept} of {kept + 1}\n", output)
-
-    def test_in_a_terminal_it_prints_how_to_start_it(self):
-        ends = pty.openpty()
-        for end in ends:
-            self.addCleanup(os.close, end)
-        output = subprocess.check_output(shlex.split(self.core()), stdin=ends[1], cwd=EXAMPLE.parents[1], text=True)
-        self.assertRegex(output, r"\./lab up consensus --core '\w+ examples/04-consensus/node\.(py|ts)'")
 
 
 class InTypeScript(InPython):

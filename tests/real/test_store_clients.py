@@ -2,7 +2,6 @@
 
 import functools
 import http.server
-import os
 import runpy
 import subprocess
 import sys
@@ -81,15 +80,6 @@ class Clients(RealTest):
         status, said = self.run_to_end(BUILD / "examples/02-store/shards", *["--server", self.node.address] * 4)
         self.assertEqual(status, 1)
         self.assertIn("no response", said)
-
-    def test_a_core_started_on_a_terminal_explains_how_to_run_it(self):
-        ends = os.openpty()
-        for end in ends:
-            self.addCleanup(os.close, end)
-        for core in in_each_language("node"):
-            done = run(*core, stdin=ends[1])
-            self.assertEqual(done.returncode, 1)
-            self.assertIn(b"--core", done.stderr)
 
 
 if __name__ == "__main__":

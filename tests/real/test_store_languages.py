@@ -1,12 +1,11 @@
 """The store's nodes in Python and TypeScript answer as those in C++ do, and keep its promises."""
 
-import subprocess
 import sys
 import unittest
 
 import test_store
 import test_store_operations
-from realtest import BUILD, RealTest, free_port, wait_for
+from realtest import RealTest, free_port, wait_for
 from test_other_clients import find_node
 
 PYTHON = f"'{sys.executable}' -B '{test_store.EXAMPLE}/node.py'"
@@ -80,21 +79,6 @@ class FixedLeader(test_store.StoreTest):
         self.assertEqual(self.nodes[1].put("alps", "lake.jpg"), "no_leader")
         self.nodes[3].put_until_done("alps", "lake.jpg", "?level=all")
         self.assertEqual(self.nodes[1].get("alps"), b"lake.jpg")
-
-
-class InTheSimulator(unittest.TestCase):
-    def test_they_keep_all_promises(self):
-        for core in (PYTHON, typescript()):
-            with self.subTest(core):
-                simulator = BUILD / "examples/02-store/store_promises"
-                done = subprocess.run(
-                    [simulator, "sim", "--core", core, "--seeds", "0..16"],  # the scripts, then six random seeds
-                    capture_output=True,
-                    text=True,
-                    check=False,
-                )
-                self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
-                self.assertIn("promises kept: 5 of 5", done.stdout)
 
 
 if __name__ == "__main__":

@@ -230,6 +230,12 @@ class Shown(TestCase):
             shown.tick()
         self.assertRegex(out.getvalue(), r"simulating \.\.\. \d+ s\r\033\[K$")
 
+    def test_a_log_gets_no_count_of_smaller_runs(self):
+        out = io.StringIO()
+        for line in ("shrinking: 5 smaller runs tried", "shrinking: stopped after 600 s"):
+            progress.Shown(6, out).report(line)
+        self.assertEqual(out.getvalue(), "  shrinking: stopped after 600 s\n")
+
     def test_who_is_in_the_way_is_told(self):
         out = io.StringIO()
         progress.Shown(6, out).take("Waiting for another ./lab (pid 7) to finish.\n")

@@ -24,7 +24,7 @@ def measure(simulator: list[str]) -> list[str]:
 def of_solution(exercise: Exercise) -> list[str]:
     """Our solution's values, as the book has captured them. Empty if the exercise compares no costs at this step."""
     capture = ROOT / "src" / "generated" / f"{exercise.name}-cost.txt"
-    if not capture.is_file() or exercise.step != exercise.required_steps:
+    if not capture.is_file() or exercise.step < exercise.required_steps:
         return []
     return [line.split()[-1] for line in figures_in(capture.read_text("utf-8"))[1:]]
 

@@ -13,6 +13,7 @@ import random
 import shlex
 import sys
 from collections import OrderedDict
+from collections.abc import Callable, Collection, Iterable
 from dataclasses import dataclass
 from typing import Any, get_args
 
@@ -419,6 +420,13 @@ class _Upload:
     write: int = 0  # the seq of the write that has it
     mark: _Mark | None = None  # only while its record may still come
     has_keys: bool = True  # whether any new task of its request has a key
+    delay_ms: int = 0
+    max_attempts: int = 0
+
+    def likeness(self, record: Json) -> int:
+        """Tells apart the tasks of one request that have the same payload."""
+        attempts = 2 if self.max_attempts == record["max_attempts"] else self.max_attempts == 0  # 0 is the default
+        return 3 * int(self.delay_ms == record["delay_ms"]) + attempts
 
 
 class _Keys:
@@ -512,7 +520,8 @@ class _Keys:
         queue, uploads, new, tasks = command["queue"], [], [], []
         for task in command["tasks"]:
             if not (upload := self.known.get((queue, task["key"]))):
-                upload = _Upload(queue, task["key"], self.core.wall, has_keys=has_keys)
+                upload = _Upload(queue, task["key"], self.core.wall, has_keys=has_keys, delay_ms=task["delay_ms"],
+                                 max_attempts=task["max_attempts"])
                 self.expect(upload, (queue, task["payload"]))
                 new.append(upload)
                 tasks.append(task)
@@ -544,7 +553,7 @@ class _Keys:
             return declared[-1]  # the core has withdrawn any earlier task with this ID
         # Equal tasks of requests without keys cannot be told apart, so they stay until their replies.
         equal = self.expected.get((record["queue"], record["payload"]))
-        return equal[0] if equal and equal[0].has_keys else None
+        return max(equal, key=lambda upload: upload.likeness(record)) if equal and equal[0].has_keys else None
 
     def on_write(self, seq: int, records: list[Json]) -> list[Json]:
         """Returns the keys of the tasks in this write, so that a crash keeps both or neither."""
@@ -602,6 +611,39 @@ def _own_class(item: object) -> Any:
         if kind.__module__ == __name__:
             return kind
     return type(item)
+
+
+def _is_id(value: object) -> bool:
+    return str(value).isdigit() and int(str(value)) < 2**64
+
+
+_REFUSALS = ("bad_request", "no_such_task", "stale_lease", "not_failed", "queue_full", "bad_name", "no_such_queue",
+             "payload_too_large", "too_many_queues", "too_many_leases", "too_many_waiting", "too_many_keys", "no_room")
+_RULES: dict[str | tuple[type, str], tuple[str, Callable[[Any], bool]]] = {  # what a field must be, and the test
+    **dict.fromkeys(("task", "incarnation", "number"), ("an integer from 0 to 2^64 - 1", _is_id)),
+    **dict.fromkeys(("attempt", "attempts", "max_attempts"),
+                    ("an integer from 0 to 2^32 - 1", lambda value: type(value) is int and 0 <= value < 2**32)),
+    **dict.fromkeys(("delay_ms", "visibility_ms"),
+                    ("a number from 0 to 2^32 - 1", lambda value: isinstance(value, int | float) and -1 < value < 2**32)),
+    **dict.fromkeys(_TIMES, ("a time in ms", lambda value: isinstance(value, int | float) and abs(value) * MS < 2**63)),
+    **dict.fromkeys(("queue", "worker"), ("a string", lambda value: isinstance(value, str))),
+    "payload": ("bytes", lambda value: isinstance(value, bytes | bytearray | memoryview)),
+    "token": ("a LeaseToken", lambda value: value is None or hasattr(value, "incarnation")),
+    "tasks": ("a list", lambda value: isinstance(value, Iterable)),
+    "more": ("True or False", lambda value: isinstance(value, bool)),
+    "reason": ("nacked or expired", lambda value: value in ("nacked", "expired")),
+    (Enqueued, "tasks"): ("a list of integers from 0 to 2^64 - 1",
+                          lambda value: isinstance(value, Collection) and all(map(_is_id, value))),
+    (Refused, "reason"): (f"one of {', '.join(_REFUSALS)}", lambda value: value in _REFUSALS),
+}
+
+
+def _checked(kind: type, name: str, value: Any) -> Any:
+    """Rejects a bad field here, while the traceback still has the line of your code."""
+    wanted, is_valid = _RULES.get((kind, name)) or _RULES[name]
+    if not is_valid(value):
+        raise ValueError(f"{kind.__name__}.{name} is {value!r:.100}, but must be {wanted}")
+    return value
 
 
 def _decode(kind: Any, wire: Json) -> Any:
@@ -671,7 +713,7 @@ class _Adapter(Core):
     def __init__(self, broker_class: type[Broker], config: Json, seed: int) -> None:
         super().__init__(config, seed)
         self.broker_class = broker_class
-        self.waiting: set[Caller] = set()
+        self.waiting: dict[Caller, str] = {}  # the name of each request's handler
         self.gone: set[Caller] = set()
         self.made_up_tokens = 0
         self.asked: tuple[Command, Json] | None = None  # in this step, and by which request
@@ -684,7 +726,8 @@ class _Adapter(Core):
             case "start":
                 self.start(event["recovered"])
             case "request" if kind := _KINDS.get(event["command"]["type"]):
-                self.waiting.add(caller := Caller(event["session"], event["request"]))
+                caller = Caller(event["session"], event["request"])
+                self.waiting[caller] = f"on_{_NAMES[kind]}"
                 self.asked = _decode(kind, event["command"]), event
                 self.broker.on_request(caller, self.asked[0])
             case "request":
@@ -713,15 +756,23 @@ class _Adapter(Core):
     def on_handled(self, command: Command, result: Result, handler: str) -> None:
         self.returned = result, handler
         if isinstance(result, Enqueued) and self.asked and self.asked[0] is command:
-            if len(result.tasks) == len(self.asked[1]["command"]["tasks"]):
+            if isinstance(result.tasks, Collection) and len(result.tasks) == len(self.asked[1]["command"]["tasks"]):
                 self.declare_ids(self.asked[1], [str(task) for task in result.tasks])
 
     def reply_to(self, caller: Caller, result: Result) -> None:
         if caller not in self.gone:
             place = self.line_of(self.returned[1]) if self.returned and self.returned[0] is result else None
-            self.reply(vars(caller), self.encode(result), place)
-        self.waiting.discard(caller)
+            self.reply(vars(caller), self.encode_result(caller, result), place)
+        self.waiting.pop(caller, None)
         self.gone.discard(caller)
+
+    def encode_result(self, caller: Caller, result: Result) -> Json:
+        try:
+            return self.encode(result)
+        except ValueError as error:  # the handler has returned, so it is not in the traceback
+            if (handler := self.waiting.get(caller)) and (line := self.line_of(handler)):
+                raise ValueError(f"{error}. See the result of {handler}, at {line}") from None
+            raise
 
     def line_of(self, handler: str) -> str:
         code = getattr(getattr(self.broker, handler), "__code__", None)
@@ -733,13 +784,16 @@ class _Adapter(Core):
         kind = _own_class(item)
         wire: Json = {"type": _NAMES[kind]} if kind in _NAMES else {}
         for name in kind.__dataclass_fields__:
-            value = getattr(item, name)
+            value = _checked(kind, name, getattr(item, name))
             if name == "token":
                 self.made_up_tokens += 1
                 token = value or LeaseToken(int(self.incarnation), self.made_up_tokens)
-                wire["lease"] = {"incarnation": str(token.incarnation), "number": str(token.number)}
+                wire["lease"] = {part: str(_checked(LeaseToken, part, getattr(token, part)))
+                                 for part in ("incarnation", "number")}
+            elif kind is Enqueued:
+                wire[name] = [str(task) for task in value]
             elif name == "tasks":
-                wire[name] = [str(task) if isinstance(item, Enqueued) else self.encode(task) for task in value]
+                wire[name] = [self.encode(task) for task in value]
             elif name == "payload":
                 wire[name] = base64.b64encode(value).decode()
             elif name.endswith("_ms"):

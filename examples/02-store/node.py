@@ -122,7 +122,7 @@ class Node:
             self.is_forming, self.positions = True, [UNSEEN] * len(self.nodes)
         last = disk["last_control"]
         self.position |= {"incarnation": start["incarnation"], "recovered": last, "acknowledged": last}
-        self.last_number = (int(start["incarnation"]) << 32) + self.wall % 2**31  # unique, even after a restore
+        self.last_number = (int(start["incarnation"]) % 2**21 << 32) + self.wall % 2**31  # unique, even after a restore
         self.last_write, self.last_bulk_write = int(last), int(disk["last_bulk"])
         self.beat_at = self.steady_since = self.now
         self.ready["peers"] = [one for one in self.config["members"] if one["id"] != self.id]

@@ -120,7 +120,7 @@ class Node {
     if (this.isForming) this.positions = this.nodes.map(() => unseen);
     this.position.incarnation = start.incarnation;
     this.position.recovered = this.position.acknowledged = disk.last_control;
-    this.lastNumber = Number(start.incarnation) * 2 ** 32 + (this.wall % 2 ** 31); // unique, even after a restore
+    this.lastNumber = (Number(start.incarnation) % 2 ** 21) * 2 ** 32 + (this.wall % 2 ** 31); // unique after a restore
     this.lastWrite = Number(disk.last_control);
     this.lastBulkWrite = Number(disk.last_bulk);
     this.beatAt = this.steadySince = this.now;

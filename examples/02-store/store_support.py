@@ -167,7 +167,7 @@ class Node:
         self.silence_ms: int = config["silence_ms"]
         self.request_timeout_ms: int = config["request_timeout_ms"]
         self.now_ms = 0.0  # on a monotonic clock
-        self.starts = 0  # how often this node has started
+        self.starts = 0  # how often this node has started; with --in-memory, the time of its start in microseconds
         self.__members: list[Json] = config["members"]
         self.__ready: Json = {}
         self.__places: dict[str, list[str]] | None = None  # only in a run that is being explained
@@ -201,6 +201,8 @@ class Node:
 
     def send(self, to: int, message: Message) -> None:
         """A message to this node arrives at once. Any other may be lost, delayed or duplicated."""
+        if type(to) is not int or to < 0:
+            raise ValueError(f"the recipient is {to!r:.100}, but must be a node's ID")
         if to == self.id:
             self.on_message(to, message)
         else:
@@ -218,7 +220,7 @@ class Node:
     def next_number(self) -> int:
         """A number that this node has never used, even before a restart."""
         self.__last_number += 1
-        return self.starts % 2**21 * 2**32 + self.__last_number  # with --in-memory, `starts` is a time
+        return self.starts % 2**21 * 2**32 + self.__last_number
 
     # ---- The line protocol ------------------------------------------------------------------------
 
@@ -284,18 +286,43 @@ def _encode(item: Record | Result | Message) -> Json:
     return wire | {"after": ""} if isinstance(item, Compare) else wire
 
 
-def _to_wire(value: Any) -> Any:
-    match value:
-        case str():
-            return value
-        case int():
-            return str(value)
-        case bytes() | bytearray():
-            return base64.b64encode(value).decode()
-        case dict():
-            return [{"key": key, "version": _to_wire(version)} for key, version in value.items()]
-    names = _own_class(value).__dataclass_fields__
-    return {name: _to_wire(field) for name in names if (field := getattr(value, name)) is not None}
+def _to_wire(item: object) -> Json:
+    kind = _own_class(item)
+    wire: Json = {}
+    for name in kind.__dataclass_fields__:
+        if (value := getattr(item, name)) is None and name == "value" and kind is not Found:
+            continue
+        match _checked(kind, name, value):
+            case str() | int():
+                wire[name] = str(value)
+            case bytes() | bytearray():
+                wire[name] = base64.b64encode(value).decode()
+            case dict():
+                wire[name] = [_to_wire(Entry(key, version)) for key, version in value.items()]
+            case _:
+                wire[name] = _to_wire(value)
+    return wire
+
+
+def _checked(kind: type, name: str, value: Any) -> Any:
+    """Rejects a bad field here, while the traceback still has the line of your code."""
+    wanted, is_valid = _RULES[name]
+    if not is_valid(value):
+        raise ValueError(f"{kind.__name__}.{name} is {value!r:.100}, but must be {wanted}")
+    return value
+
+
+_REASONS = ("no_leader", "too_old", "too_few_nodes", "too_busy", "no_room", "too_large", "invalid")
+_RULES: dict[str, tuple[str, Callable[[Any], bool]]] = {  # what a field must be, and the test of that
+    **dict.fromkeys(("epoch", "number", "leader"),
+                    ("an integer from 0 to 2^64 - 1", lambda value: type(value) is int and 0 <= value < 2**64)),
+    **dict.fromkeys(("version", "known"), ("a Version", lambda value: hasattr(value, "epoch"))),
+    "entry": ("an Entry", lambda value: hasattr(value, "key")),
+    "key": ("a string", lambda value: isinstance(value, str)),
+    "value": ("bytes", lambda value: isinstance(value, bytes | bytearray)),
+    "versions": ("a dict", lambda value: isinstance(value, dict)),
+    "reason": (f"one of {', '.join(_REASONS)}", lambda value: value in _REASONS),
+}
 
 
 def _own_class(item: object) -> Any:

@@ -57,7 +57,7 @@ export class Node {
   readonly silenceMs: number;
   readonly requestTimeoutMs: number;
   nowMs = 0; // on a monotonic clock
-  starts = 0; // how often this node has started
+  starts = 0; // how often this node has started; with --in-memory, the time of its start in microseconds
   #members: Config["members"];
   #ready: Record<string, object[]> = {};
   #places: Record<string, string[]> | undefined; // only in a run that is being explained
@@ -112,6 +112,7 @@ export class Node {
 
   /** A message to this node arrives at once. Any other may be lost, delayed or duplicated. */
   send(to: number, message: Message): void {
+    if (!SHORT.isValid(to)) rejectField("the recipient", to, "a node's ID");
     if (to === this.id) this.onMessage(to, message);
     else this.#emit("messages", { to, lane: "control", message: toWire({ ...UNUSED[message.type], ...message }) });
   }
@@ -123,12 +124,13 @@ export class Node {
 
   /** Calls onTimeout() once, after `ms` milliseconds. Replaces the previous timer. */
   setTimer(ms: number): void {
+    if (!Number.isFinite(ms)) rejectField("the timer's delay", ms, "a finite number");
     this.#timerUs = Math.round((this.nowMs + ms) * 1000);
   }
 
   /** A number that this node has never used, even before a restart. */
   nextNumber(): number {
-    return (this.starts % 2 ** 21) * 2 ** 32 + ++this.#lastNumber; // with --in-memory, `starts` is a time
+    return (this.starts % 2 ** 21) * 2 ** 32 + ++this.#lastNumber;
   }
 
   // ---- The line protocol ------------------------------------------------------------------------
@@ -228,6 +230,44 @@ function reportIgnored(kind: string, field: string): void {
   process.getBuiltinModule("node:diagnostics_channel").channel("lab:ignored-field").publish(`${field} in ${kind}`);
 }
 
+type Rule = { wanted: string; isValid: (value: unknown) => boolean };
+
+const oneOf = (...names: unknown[]): Rule => ({
+  wanted: `one of ${names.join(", ")}`,
+  isValid: (value) => names.includes(value),
+});
+const TEXT: Rule = { wanted: "a string", isValid: (value) => typeof value === "string" };
+const LIST: Rule = { wanted: "an array", isValid: Array.isArray };
+const SHORT: Rule = {
+  wanted: "an integer from 0 to 2^32 - 1",
+  isValid: (value) => typeof value === "number" && value >>> 0 === value,
+};
+const LONG: Rule = { wanted: "an integer of 0 or more", isValid: (value) => /^\d+$/.test(String(value)) };
+const VERSION: Rule = { wanted: "a Version", isValid: (value) => "epoch" in Object(value) };
+
+/** By a field's name, or by its kind of object and its name. */
+const RULES: Record<string, Rule> = {
+  epoch: LONG, number: LONG, leader: SHORT, key: TEXT, version: VERSION, known: VERSION, versions: LIST,
+  entry: { wanted: "an Entry", isValid: (value) => "key" in Object(value) },
+  value: { wanted: "a Uint8Array or undefined", isValid: (value) => value === undefined || ArrayBuffer.isView(value) },
+  "found.value": { wanted: "a Uint8Array", isValid: ArrayBuffer.isView },
+  reason: oneOf("no_leader", "too_old", "too_few_nodes", "too_busy", "no_room", "too_large", "invalid"),
+};
+
+/** A bad field is rejected while the stack still has the line of your code. */
+function rejectField(name: string, value: unknown, wanted: string): never {
+  const shown = typeof value === "string" || typeof value === "object" ? JSON.stringify(value) : String(value);
+  throw new TypeError(`${name} is ${shown.slice(0, 100)}, but must be ${wanted}`);
+}
+
+function checkFields(item: object, kind: string): void {
+  if (!FIELDS[kind]) rejectField("type", kind, "one of the types that this file declares");
+  for (const name in FIELDS[kind]) {
+    const [rule, value] = [RULES[`${kind}.${name}`] ?? RULES[name], item[name as keyof object]];
+    if (rule && !rule.isValid(value)) rejectField(`${kind}.${name}`, value, rule.wanted);
+  }
+}
+
 // On the wire, 64-bit integers are strings of digits and values are base64.
 const isLong = (name: string): boolean => name === "epoch" || name === "number";
 
@@ -236,9 +276,10 @@ function toWire(value: unknown, name = ""): unknown {
   if (Array.isArray(value)) return value.map((item) => toWire(item, name));
   if (typeof value !== "object" || value === null) return isLong(name) ? String(value) : value;
   const kind = name || (value as Message).type; // only the outermost object has a type
+  checkFields(value, kind);
   const wire: Record<string, unknown> = {};
   for (const [key, field] of Object.entries(value)) {
-    if (kind in FIELDS && !FIELDS[kind][key] && (name || key !== "type")) reportIgnored(kind, key);
+    if (!FIELDS[kind][key] && (name || key !== "type")) reportIgnored(kind, key);
     else wire[key] = toWire(field, key);
   }
   return wire;

@@ -10,7 +10,7 @@ import os
 import shlex
 import sys
 from collections import deque
-from collections.abc import Callable
+from collections.abc import Callable, Collection, Iterable
 from dataclasses import dataclass, fields, is_dataclass
 from typing import Any, get_args
 
@@ -166,7 +166,7 @@ class Node:
 
     def __init__(self, config: Config) -> None:
         self.config = config
-        self.incarnation = 0  # counts this node's starts
+        self.incarnation = 0  # counts this node's starts; with --in-memory, the time of its start in microseconds
         self.now_ms = 0  # a monotonic clock
         self.unix_time = 0
         self.__ready: Json = {}
@@ -212,6 +212,8 @@ class Node:
         self.__emit("pushes", {"sessions": [str(connection)], "event": _encode(event)})
 
     def send_to_peer(self, node: int, message: PeerMessage) -> None:
+        if type(node) is not int or node < 0:
+            raise ValueError(f"the recipient is {node!r:.100}, but must be a node's ID")
         self.__emit("messages", {"to": node, "lane": "control", "message": _encode(message)})
 
     def set_timer(self, delay_ms: float) -> None:
@@ -300,12 +302,45 @@ def _own_class(item: object) -> Any:
     return type(item)
 
 
+def _is_number(value: object) -> bool:
+    return type(value) is int and 0 <= value < 2**32
+
+
+def _are_names(value: object) -> bool:
+    return isinstance(value, Collection) and not isinstance(value, str) and all(isinstance(one, str) for one in value)
+
+
+_REASONS = ("invalid", "too_long", "not_in_room", "left", "too_fast", "too_busy", "too_many_rooms", "room_full",
+            "no_space", "no_server", "no_broker")
+_RULES: dict[str, tuple[str, Callable[[Any], bool]]] = {  # what a field must be, and the test of that
+    **dict.fromkeys(("room", "id", "name", "sender", "text"), ("a string", lambda value: isinstance(value, str))),
+    **dict.fromkeys(("number", "first", "last", "at", "seen", "log", "others"),
+                    ("an integer from 0 to 2^32 - 1", _is_number)),
+    **dict.fromkeys(("after", "before"),
+                    ("None or an integer of 0 or more", lambda value: value is None or _is_number(value))),
+    **dict.fromkeys(_LIST_ITEMS, ("a list", lambda value: isinstance(value, Iterable))),
+    "people": ("a list of strings", _are_names),
+    "question": ("an integer from 0 to 2^64 - 1", lambda value: str(value).isdigit() and int(value) < 2**64),
+    "command": ("a Join, Leave, Say or Read", lambda value: isinstance(value, Command)),
+    "result": ("a result such as Said", lambda value: isinstance(value, Result)),
+    "reason": (f"one of {', '.join(_REASONS)}", lambda value: value in _REASONS),
+}
+
+
+def _checked(kind: type, name: str, value: Any) -> Any:
+    """Rejects a bad field here, while the traceback still has the line of your code."""
+    wanted, is_valid = _RULES[name]
+    if not is_valid(value):
+        raise ValueError(f"{kind.__name__}.{name} is {value!r:.100}, but must be {wanted}")
+    return value
+
+
 def _encode(record: object, tagged: bool = True) -> Json:
     own_class = _own_class(record)
     kind = own_class.__name__.lower()
     encoded: Json = {"type": kind} if tagged else {}
     for name in own_class.__dataclass_fields__:
-        value = getattr(record, name)
+        value = _checked(own_class, name, getattr(record, name))
         if name in _LIST_ITEMS:
             encoded[name] = [_encode(item, tagged=False) for item in value]
         elif name == "people":

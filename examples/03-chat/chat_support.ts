@@ -72,7 +72,7 @@ export class DefaultMap<Key, Value> extends Map<Key, Value> {
 /** The base class of a core. Override the handlers that you need. */
 export class Node {
   readonly config: Config;
-  incarnation = 0n; // counts this node's starts
+  incarnation = 0n; // counts this node's starts; with --in-memory, the time of its start in microseconds
   nowMs = 0; // a monotonic clock
   unixTime = 0;
   #ready: Record<string, object[]> = {};
@@ -118,10 +118,12 @@ export class Node {
   }
 
   sendToPeer(node: number, message: PeerMessage): void {
+    if (!SHORT.isValid(node)) rejectField("the recipient", node, "a node's ID");
     this.#emit("messages", { to: node, lane: "control", message: encode(message) });
   }
 
   setTimer(delayMs: number): void {
+    if (!Number.isFinite(delayMs)) rejectField("the timer's delay", delayMs, "a finite number");
     this.#timerMs = this.nowMs + Math.ceil(delayMs);
   }
 
@@ -240,10 +242,52 @@ function reportIgnored(kind: string, field: string): void {
   process.getBuiltinModule("node:diagnostics_channel").channel("lab:ignored-field").publish(`${field} in ${kind}`);
 }
 
+type Rule = { wanted: string; isValid: (value: unknown) => boolean };
+
+const oneOf = (...names: unknown[]): Rule => ({
+  wanted: `one of ${names.join(", ")}`,
+  isValid: (value) => names.includes(value),
+});
+const TEXT: Rule = { wanted: "a string", isValid: (value) => typeof value === "string" };
+const LIST: Rule = { wanted: "an array", isValid: Array.isArray };
+const SHORT: Rule = {
+  wanted: "an integer from 0 to 2^32 - 1",
+  isValid: (value) => typeof value === "number" && value >>> 0 === value,
+};
+const OPTIONAL: Rule = { ...SHORT, isValid: (value) => value === undefined || SHORT.isValid(value) };
+const TYPED: Rule = { wanted: "an object with a type", isValid: (value) => "type" in Object(value) };
+
+const RULES: Record<string, Rule> = {
+  room: TEXT, id: TEXT, name: TEXT, from: TEXT, text: TEXT, messages: LIST, rooms: LIST, command: TYPED, result: TYPED,
+  number: SHORT, first: SHORT, last: SHORT, at: SHORT, after: OPTIONAL, before: OPTIONAL,
+  people: { wanted: "an array of strings", isValid: (value) => Array.isArray(value) && value.every(TEXT.isValid) },
+  question: {
+    wanted: "an integer from 0 to 2^64 - 1",
+    isValid: (value) => /^\d+$/.test(String(value)) && BigInt(String(value)) < 2n ** 64n,
+  },
+  reason: oneOf("invalid", "too_long", "not_in_room", "left", "too_fast", "too_busy", "too_many_rooms", "room_full",
+    "no_space", "no_server", "no_broker"),
+};
+
+/** A bad field is rejected while the stack still has the line of your code. */
+function rejectField(name: string, value: unknown, wanted: string): never {
+  const shown = typeof value === "string" || typeof value === "object" ? JSON.stringify(value) : String(value);
+  throw new TypeError(`${name} is ${shown.slice(0, 100)}, but must be ${wanted}`);
+}
+
+function checkFields(item: object, kind: string): void {
+  if (!FIELDS[kind]) rejectField("type", kind, "one of the types that this file declares");
+  for (const name in FIELDS[kind]) {
+    const [rule, value] = [RULES[name], item[name as keyof object]];
+    if (rule && !rule.isValid(value)) rejectField(`${kind}.${name}`, value, rule.wanted);
+  }
+}
+
 function declared<Item extends object>(item: Item, kind: string): Item {
+  checkFields(item, kind);
   const kept = {} as Item;
   for (const field in item) {
-    if (kind in FIELDS && !FIELDS[kind][field]) reportIgnored(kind, field);
+    if (!FIELDS[kind][field]) reportIgnored(kind, field);
     else kept[field] = item[field];
   }
   // The core may change its list before the step ends.
@@ -258,19 +302,21 @@ function encode(given: Result | PeerMessage): object {
   const record = declared(given, given.type);
   switch (record.type) {
     case "page":
-      return { ...record, messages: record.messages?.map(plainMessage) };
+      return { ...record, messages: record.messages.map(plainMessage) };
     case "joined":
       return { ...record, log: 1 };
     case "presence":
       return { ...record, others: 0 };
     case "news":
-      return { ...record, messages: record.messages?.map(plainMessage), log: 1, first: 1 };
+      return { ...record, messages: record.messages.map(plainMessage), log: 1, first: 1 };
     case "report": {
       const rooms = record.rooms.map((follow) => ({ ...declared(follow, "Follow"), log: 1, presence: "0" }));
       return { ...record, rooms, incarnation: "0", count: "0" };
     }
-    case "forward":
-      return { ...record, question: String(record.question), command: declared(record.command, record.command.type) };
+    case "forward": {
+      const command = { ...(record.command.type === "say" && { seen: 0 }), ...record.command };
+      return { ...record, question: String(record.question), command: declared(command, command.type) };
+    }
     case "answer":
       return { ...record, question: String(record.question), result: encode(record.result) };
     default:

@@ -16,7 +16,7 @@ from collections import deque
 from dataclasses import dataclass, field
 from typing import Any
 
-from snapshot_support import Disk, Transfers, encode_snapshot
+from snapshot_support import Disk, Transfers, checked_result, digits, encode_snapshot
 from snapshot_support import InstallSnapshot as InstallSnapshot
 from snapshot_support import Session as Session
 from snapshot_support import Snapshot as Snapshot
@@ -191,7 +191,8 @@ class Server(ABC):
             self.__reply(request, type="executed", answer=answer)
 
     def save_term_and_vote(self, term: int, voted_for: int | None) -> None:
-        self.__disk.vote = {"type": "term_and_vote", "current_term": str(term), "voted_for": voted_for or 0}
+        vote = int(digits("voted_for", voted_for or 0))
+        self.__disk.vote = {"type": "term_and_vote", "current_term": digits("term", term), "voted_for": vote}
         self.__save(self.__disk.vote)
 
     def save_log(self, first: int, entries: list[Entry]) -> None:
@@ -213,7 +214,7 @@ class Server(ABC):
 
     def __send(self, to: int, *messages: Json) -> None:
         for message in messages:
-            item = {"to": to, "lane": "control", "message": message}
+            item = {"to": int(digits("the recipient", to)), "lane": "control", "message": message}
             self.__output.append(("messages", item, _caller() if self.__places else ""))
 
     def __save(self, record: Json) -> None:
@@ -378,7 +379,7 @@ class Server(ABC):
 
     def send_result(self, command: Command, result: Json) -> None:
         if client := self.__clients.pop(command.client, None):
-            self.__reply(client[1], type="executed", answer=result)
+            self.__reply(client[1], type="executed", answer=checked_result(result))
 
     def reject_as_old(self, command: Command) -> None:
         if client := self.__clients.pop(command.client, None):
@@ -406,38 +407,40 @@ def _caller() -> str:
 
 
 def _encode(message: Message) -> Json:
-    term = str(message.term)
+    def number(name: str) -> str:
+        return digits(f"{type(message).__name__}.{name}", getattr(message, name))
+
+    term = number("term")
     if isinstance(message, AppendEntries):
-        return {"type": "append_entries", "term": term, "prev_log_index": str(message.prev_log_index),
-                "prev_log_term": str(message.prev_log_term), "leader_commit": str(message.leader_commit),
+        return {"type": "append_entries", "term": term, "prev_log_index": number("prev_log_index"),
+                "prev_log_term": number("prev_log_term"), "leader_commit": number("leader_commit"),
                 "round": "0", "entries": _encode_entries(message.entries)}
     if isinstance(message, RequestVote):
-        return {"type": "request_vote", "term": term, "last_log_index": str(message.last_log_index),
-                "last_log_term": str(message.last_log_term), "transfer": False}
+        return {"type": "request_vote", "term": term, "last_log_index": number("last_log_index"),
+                "last_log_term": number("last_log_term"), "transfer": False}
     if isinstance(message, RequestVoteReply):
         return {"type": "voted", "term": term, "granted": bool(message.vote_granted)}
     if isinstance(message, RequestPreVote):
-        return {"type": "request_pre_vote", "term": term, "last_log_index": str(message.last_log_index),
-                "last_log_term": str(message.last_log_term)}
+        return {"type": "request_pre_vote", "term": term, "last_log_index": number("last_log_index"),
+                "last_log_term": number("last_log_term")}
     if isinstance(message, RequestPreVoteReply):
-        return {"type": "pre_voted", "term": term, "asked_term": str(message.asked_term),
+        return {"type": "pre_voted", "term": term, "asked_term": number("asked_term"),
                 "granted": bool(message.vote_granted)}
-    return _encode_reply(message)
-
-
-def _encode_reply(message: AppendEntriesReply) -> Json:
-    """conflict_index travels as mismatch.prev_log_index; core/messages.hpp says how they relate."""
-    term = str(message.term)
     if message.success:
-        return {"type": "appended", "term": term, "match_index": str(message.match_index), "round": "0"}
-    if message.conflict_index:
-        return {"type": "mismatch", "term": term, "prev_log_index": str(message.conflict_index),
+        return {"type": "appended", "term": term, "match_index": number("match_index"), "round": "0"}
+    if message.conflict_index:  # it travels as prev_log_index; core/messages.hpp says how the two relate
+        return {"type": "mismatch", "term": term, "prev_log_index": number("conflict_index"),
                 "hint_index": "0", "hint_term": "0", "round": "0"}
     return {"type": "stale", "term": term}
 
 
 def _encode_entries(entries: list[Entry]) -> list[Json]:
-    return [{"term": str(entry.term), "payload": entry.command.payload} for entry in entries]
+    encoded = []
+    for entry in entries:
+        if not isinstance(entry.command, Command):
+            raise ValueError(f"Entry.command is {entry.command!r:.100}, but must be a client's command or NO_OP")
+        encoded.append({"term": digits("Entry.term", entry.term), "payload": entry.command.payload})
+    return encoded
 
 
 def _decode_entries(entries: list[Json]) -> list[Entry]:

@@ -3,7 +3,7 @@
 // To write a node you need the messages and the public methods of Server. The rest translates them to
 // the line protocol of src/reference/any-language.md.
 import type { InstallSnapshot, Recovered, Snapshot, State, Wire } from "./snapshot_support.ts";
-import { Disk, encodeSnapshot, Transfers } from "./snapshot_support.ts";
+import { checkedResult, Disk, digits, encodeSnapshot, rejectField, Transfers } from "./snapshot_support.ts";
 
 export type { InstallSnapshot, Session, Snapshot, State } from "./snapshot_support.ts";
 
@@ -124,6 +124,7 @@ export abstract class Server {
 
   /** Calls onTimeout() once, after `ms` milliseconds. Replaces the previous timer. */
   setTimer(ms: number): void {
+    if (Number.isNaN(Number(ms))) rejectField("the timer's delay", ms, "a number");
     this.#timerUs = this.#nowUs + Math.round(ms * 1000);
   }
 
@@ -157,7 +158,8 @@ export abstract class Server {
   }
 
   saveTermAndVote(term: number, votedFor: number | null): void {
-    this.#disk.vote = { type: "term_and_vote", current_term: String(term), voted_for: votedFor ?? 0 };
+    const vote = Number(digits("votedFor", votedFor ?? 0));
+    this.#disk.vote = { type: "term_and_vote", current_term: digits("term", term), voted_for: vote };
     this.#save(this.#disk.vote);
   }
 
@@ -167,10 +169,10 @@ export abstract class Server {
     const position = first - this.#disk.snapshot.lastIndex;
     if (position < 1) throw new RangeError(`saveLog() got index ${first}, which is in the snapshot. Is it a position?`);
     const encoded = entries.map(encodeEntry);
-    const old = this.#savedLog.splice(position, Infinity, ...encoded);
+    const old = replaceFrom(this.#savedLog, position, encoded);
     let same = 0; // these are not written again, because a whole log may not fit in one write
     while (old[same] && encoded[same] && isSameEntry(old[same], encoded[same])) same++;
-    this.#save({ type: "log_from", first: String(first + same), entries: encoded.slice(same) });
+    this.#save({ type: "log_from", first: digits("the first index to save", first + same), entries: encoded.slice(same) });
   }
 
   // ---- The line protocol ------------------------------------------------------------------------
@@ -180,7 +182,8 @@ export abstract class Server {
   }
 
   #send(to: number, messages: Wire[]): void {
-    for (const message of messages) this.#emit("messages", { to, lane: "control", message });
+    const recipient = Number(digits("the recipient", to));
+    for (const message of messages) this.#emit("messages", { to: recipient, lane: "control", message });
   }
 
   #save(record: Wire): void {
@@ -353,7 +356,7 @@ export abstract class Server {
   }
 
   sendResult(command: Command, result: object): void {
-    this.#finish(command, { type: "executed", answer: result });
+    this.#finish(command, { type: "executed", answer: checkedResult(result) });
   }
 
   rejectAsOld(command: Command): void {
@@ -416,11 +419,19 @@ function callingLine(): string {
 }
 
 const withoutClient = ({ client: _, ...command }: Command): Command => command;
-const encodeEntry = ({ term, command }: Entry): WireEntry => ({
-  term: String(term),
-  payload: command?.client ? withoutClient(command) : command,
-});
 const decodeEntry = ({ term, payload }: WireEntry): Entry => ({ term: Number(term), command: payload });
+
+function encodeEntry({ term, command }: Entry): WireEntry {
+  if (!command?.type) rejectField("Entry.command", command, "a client's command or NO_OP");
+  return { term: digits("Entry.term", term), payload: command.client ? withoutClient(command) : command };
+}
+
+/** Returns the replaced items. splice() would need an argument for each new item, and a long log overflows the stack. */
+function replaceFrom<Item>(list: Item[], position: number, items: Item[]): Item[] {
+  const old = list.splice(position);
+  for (const item of items) list.push(item);
+  return old;
+}
 
 function isSameEntry(one: WireEntry, other: WireEntry): boolean {
   const [first, second] = [one.payload.operation, other.payload.operation];
@@ -444,37 +455,45 @@ function reportIgnored(kind: string, field: string): void {
 
 function encode(message: Message): WireMessage {
   const known = FIELDS[message.type];
-  for (const field in message) if (known && !known[field]) reportIgnored(message.type, field);
-  const term = String(message.term);
+  if (!known) rejectField("a message's type", message.type, `one of ${Object.keys(FIELDS).join(", ")}`);
+  for (const field in message) if (!known[field]) reportIgnored(message.type, field);
+  const number = (name: string, value: unknown) => digits(`${message.type}.${name}`, value);
+  const flag = (value: unknown) =>
+    typeof value === "boolean" ? value : rejectField(`${message.type}.voteGranted`, value, "true or false");
+  const term = number("term", message.term);
   switch (message.type) {
     case "RequestVote":
     case "RequestPreVote": {
-      const [last_log_index, last_log_term] = [String(message.lastLogIndex), String(message.lastLogTerm)];
+      const last_log_index = number("lastLogIndex", message.lastLogIndex);
+      const last_log_term = number("lastLogTerm", message.lastLogTerm);
       if (message.type === "RequestPreVote") return { type: "request_pre_vote", term, last_log_index, last_log_term };
       return { type: "request_vote", term, last_log_index, last_log_term, transfer: false };
     }
     case "RequestVoteReply":
-      return { type: "voted", term, granted: message.voteGranted };
-    case "RequestPreVoteReply":
-      return { type: "pre_voted", term, asked_term: String(message.askedTerm), granted: message.voteGranted };
+      return { type: "voted", term, granted: flag(message.voteGranted) };
+    case "RequestPreVoteReply": {
+      const asked_term = number("askedTerm", message.askedTerm);
+      return { type: "pre_voted", term, asked_term, granted: flag(message.voteGranted) };
+    }
     case "AppendEntries":
+      if (!Array.isArray(message.entries)) rejectField("AppendEntries.entries", message.entries, "an array");
       return {
         type: "append_entries",
         term,
-        prev_log_index: String(message.prevLogIndex),
-        prev_log_term: String(message.prevLogTerm),
-        leader_commit: String(message.leaderCommit),
+        prev_log_index: number("prevLogIndex", message.prevLogIndex),
+        prev_log_term: number("prevLogTerm", message.prevLogTerm),
+        leader_commit: number("leaderCommit", message.leaderCommit),
         round: "0",
         entries: message.entries.map(encodeEntry),
       };
     case "AppendEntriesReply": {
-      if (message.success) return { type: "appended", term, match_index: String(message.matchIndex ?? 0), round: "0" };
+      if (message.success) {
+        return { type: "appended", term, match_index: number("matchIndex", message.matchIndex ?? 0), round: "0" };
+      }
       if (!message.conflictIndex) return { type: "stale", term };
-      const prev_log_index = String(message.conflictIndex); // core/messages.hpp says how the two relate
+      const prev_log_index = number("conflictIndex", message.conflictIndex); // core/messages.hpp relates the two
       return { type: "mismatch", term, prev_log_index, hint_index: "0", hint_term: "0", round: "0" };
     }
-    default: // Node runs TypeScript without checking it
-      throw new TypeError(`send() needs a message with a type such as "RequestVote": ${JSON.stringify(message)}`);
   }
 }
 
@@ -485,7 +504,7 @@ function recover(records: Wire[], { lastIndex, lastTerm }: Snapshot): Saved {
       saved.currentTerm = Number(record.current_term);
       saved.votedFor = Number(record.voted_for) || null;
     } else if (record.type === "log_from") {
-      saved.log.splice(Number(record.first) - lastIndex, Infinity, ...(record.entries as WireEntry[]).map(decodeEntry));
+      replaceFrom(saved.log, Number(record.first) - lastIndex, (record.entries as WireEntry[]).map(decodeEntry));
     }
   }
   return saved;

@@ -31,16 +31,32 @@ class InstallSnapshot:
 # ANCHOR_END: snapshot
 
 
+def digits(name: str, value: object) -> str:
+    """A number on the wire. A bad one is rejected here, while the traceback still has the line of your code."""
+    text = str(value)
+    if not text.isdigit():
+        raise ValueError(f"{name} is {value!r:.100}, but must be an integer of 0 or more")
+    return text
+
+
+def checked_result(result: Json) -> Json:
+    if not isinstance(result, dict) or "type" not in result:
+        raise ValueError(f"a write's result is {result!r:.100}, but must be what execute() returned")
+    return result
+
+
 def last_included(snapshot: Snapshot) -> Json:
-    return {"last_included_index": str(snapshot.last_index), "last_included_term": str(snapshot.last_term)}
+    return {"last_included_index": digits("Snapshot.last_index", snapshot.last_index),
+            "last_included_term": digits("Snapshot.last_term", snapshot.last_term)}
 
 
 def encode_snapshot(snapshot: Snapshot) -> list[Json]:
     members: Json = {"voters": [], "learners": [], "outgoing": []}
     parts = [{"type": "snapshot_head", **last_included(snapshot), "members": members, "members_index": "0"}]
     for session, latest in snapshot.sessions.items():
-        parts.append({"type": "session_state", "session": str(session), "sequence": str(latest.sequence),
-                      "answer": latest.result, "used_at": "0"})
+        parts.append({"type": "session_state", "session": digits("a key of Snapshot.sessions", session),
+                      "sequence": digits("Session.sequence", latest.sequence), "answer": checked_result(latest.result),
+                      "used_at": "0"})
     return parts + [{"type": "machine_part", "piece": piece} for piece in snapshot.state]
 
 
@@ -135,7 +151,8 @@ class Transfers:
 
     def send(self, to: int, request: InstallSnapshot, now_us: int) -> list[Json]:
         """Repeats a chunk that seems lost. A transfer that has made progress is finished before a newer one begins."""
-        header = {"type": "install_snapshot", "term": str(request.term), **last_included(request.snapshot)}
+        term = digits("InstallSnapshot.term", request.term)
+        header = {"type": "install_snapshot", "term": term, **last_included(request.snapshot)}
         old = self.outgoing.get(to)
         if not old or old.header["term"] != header["term"] or (old.offset == 0 and not old.includes(header)):
             self.outgoing[to] = Transfer(header, encode_snapshot(request.snapshot))

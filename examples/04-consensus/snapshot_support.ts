@@ -29,15 +29,35 @@ export type Wire = { type: string; piece?: State[number]; parts?: Wire[]; [field
 export type Recovered = { last_control: string; last_bulk: string; snapshot: Wire[]; log: { records: Wire[] }[] };
 type Write = { lane: string; seq: string; kind: string; covers: string; records: Wire[] };
 
+/** A bad field is rejected while the stack still has the line of your code. */
+export function rejectField(name: string, value: unknown, wanted: string): never {
+  const shown = typeof value === "string" || typeof value === "object" ? JSON.stringify(value) : String(value);
+  throw new TypeError(`${name} is ${shown.slice(0, 100)}, but must be ${wanted}`);
+}
+
+/** A number on the wire. */
+export function digits(name: string, value: unknown): string {
+  const text = String(value);
+  return /^\d+$/.test(text) ? text : rejectField(name, value, "an integer of 0 or more");
+}
+
+export function checkedResult(result: object): object {
+  return "type" in Object(result) ? result : rejectField("a write's result", result, "what execute() returned");
+}
+
 function lastIncluded({ lastIndex, lastTerm }: Snapshot): object {
-  return { last_included_index: String(lastIndex), last_included_term: String(lastTerm) };
+  return {
+    last_included_index: digits("Snapshot.lastIndex", lastIndex),
+    last_included_term: digits("Snapshot.lastTerm", lastTerm),
+  };
 }
 
 export function encodeSnapshot(snapshot: Snapshot): Wire[] {
   const members = { voters: [], learners: [], outgoing: [] };
   const parts: Wire[] = [{ type: "snapshot_head", ...lastIncluded(snapshot), members, members_index: "0" }];
-  for (const [id, { sequence, result: answer }] of snapshot.sessions ?? []) {
-    parts.push({ type: "session_state", session: String(id), sequence: String(sequence), answer, used_at: "0" });
+  for (const [id, latest] of snapshot.sessions ?? []) {
+    const [session, sequence] = [digits("a key of Snapshot.sessions", id), digits("Session.sequence", latest.sequence)];
+    parts.push({ type: "session_state", session, sequence, answer: checkedResult(latest.result), used_at: "0" });
   }
   for (const piece of snapshot.state) parts.push({ type: "machine_part", piece });
   return parts;
@@ -139,7 +159,7 @@ export class Transfers {
 
   /** Repeats a chunk that seems lost. A transfer that has made progress is finished before a newer one begins. */
   send(to: number, { term, snapshot }: InstallSnapshot, nowUs: number): Wire[] {
-    const header = { type: "install_snapshot", term: String(term), ...lastIncluded(snapshot) };
+    const header = { type: "install_snapshot", term: digits("InstallSnapshot.term", term), ...lastIncluded(snapshot) };
     let transfer = this.#outgoing.get(to);
     if (transfer?.header.term !== header.term || (transfer.offset === 0 && !isSameTransfer(transfer.header, header))) {
       transfer = { header, parts: encodeSnapshot(snapshot), offset: 0, retryAtUs: 0 };

@@ -32,6 +32,14 @@ class Operations(RealTest):
         self.assertEqual(payloads, ["saved", "saved later", "after the restore"])
         self.assertEqual(broker.end(task)[0], 409)  # its token has not been issued again
 
+    def test_a_broker_in_a_new_folder_rejects_the_tokens_of_the_old_one(self):
+        leased = []
+        for name in ("lost", "new"):
+            broker = self.broker("--data-dir", self.folder / name)
+            broker.enqueue()
+            leased += broker.lease()
+        self.assertEqual([(task["id"], broker.end(task)[0]) for task in leased], [("1", 409), ("1", 204)])
+
     def test_the_metrics_sum_all_queues_and_show_a_slow_disk(self):
         broker = self.broker("--data-dir", self.folder / "data", "--sync-us", 30_000)
         for queue in ("one", "two", "two"):

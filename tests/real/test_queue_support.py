@@ -1,16 +1,20 @@
 """What the queue's support files do for a broker in Python or TypeScript: idempotency keys, and another core's data."""
 
 import json
+import random
 import re
 import shlex
+import shutil
 import subprocess
 import time
 import unittest
+from pathlib import Path
 
 from realtest import RealTest, wait_for
 from test_any_language import EXAMPLE, core
 
 CONFIG = {"default_attempts": 5, "backoff_ms": 1000, "max_backoff_ms": 1000, "max_keys": 2, "key_window_ms": 60_000}
+ERRATIC = Path(__file__).with_name("erratic_broker")
 EMPTY = {"snapshot": [], "covered": "0", "log": [], "last_control": "0", "last_bulk": "0"}
 
 
@@ -22,13 +26,16 @@ class SupportTests:
     def command(self):
         return core(self.language, EXAMPLE / "stages/4-log")
 
-    def start_core(self, log=()):
+    def start_core(self, log=(), command=None, config=CONFIG):
         """Plays the host, so that the test decides when a write is durable and what time it is."""
         pipes = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE, "text": True}
-        self.process = self.enterContext(subprocess.Popen(shlex.split(self.command), **pipes))
+        self.process = self.enterContext(subprocess.Popen(shlex.split(command or self.command), **pipes))
+        self.restart_core(log, config)
+
+    def restart_core(self, log, config, seed=1):
         self.log = list(log)
         recovered = EMPTY | {"log": self.log, "last_control": str(len(self.log))}
-        self.tell({"type": "start", "incarnation": "1", "recovered": recovered}, config=CONFIG, seed="1")
+        self.tell({"type": "start", "incarnation": "1", "recovered": recovered}, config=config, seed=str(seed))
 
     def tell(self, event, **more):
         """Returns the IDs or the reason in each reply, by session."""
@@ -74,6 +81,75 @@ class SupportTests:
         self.assertEqual([self.stored(key) for key in ("wren", "lark", "owl")], [["2"], "too_many_keys", ["3"]])
         self.seconds = 119
         self.assertEqual(self.stored("lark", "owl"), ["4", "3"])
+
+    def test_a_key_stays_with_its_task_whenever_the_core_writes_it(self):
+        for file in (*EXAMPLE.glob("queue_support.*"), *ERRATIC.iterdir(), EXAMPLE / "package.json"):
+            shutil.copy(file, self.folder)
+        for base in ("Broker", "Core"):
+            self.start_core(command=f"env BASE={base} {core(self.language, self.folder)}")
+            for seed in range(20):
+                with self.subTest(base=base, seed=seed):
+                    self.upload_with_faults(random.Random(seed))
+
+    def upload_with_faults(self, chance):
+        """Payloads repeat, so a task is identified by its delay. Each key is the delay, or empty."""
+        config, unanswered, acknowledged, durable = CONFIG | {"max_keys": 1000}, {}, [], 0
+        self.restart_core([], config, chance.getrandbits(32))
+
+        def note(replies):
+            for session, ids in replies.items():
+                delays = unanswered.pop(session)
+                if ids != "queue_full":
+                    acknowledged.extend(zip(ids, delays, strict=True))
+
+        for session in map(str, range(300)):
+            action = chance.choices(["enqueue", "sync", "close", "crash"], [10, 6, 3, 1])[0]
+            if action == "enqueue":
+                delays = unanswered[session] = chance.choices(range(int(session) // 3, int(session) // 3 + 9), k=3)
+                tasks = [{"payload": "AAAA" * (delay % 5), "delay_ms": delay, "max_attempts": 0,
+                          "key": str(delay) if delay % 3 else ""} for delay in delays]
+                command = {"type": "enqueue", "queue": "mail", "tasks": tasks}
+                note(self.tell({"type": "request", "session": session, "request": "1", "command": command}))
+            elif action == "sync" and durable < len(self.log):
+                durable = chance.randint(durable + 1, len(self.log))
+                note(self.tell({"type": "persisted", "lane": "control", "seq": str(durable)}))
+            elif action == "close" and unanswered:
+                del unanswered[gone := chance.choice(list(unanswered))]
+                note(self.tell({"type": "closed", "session": gone}))
+            elif action == "crash":
+                durable = chance.randint(durable, len(self.log))
+                self.restart_core(self.log[:durable], config, chance.getrandbits(32))
+                unanswered.clear()
+        while durable < len(self.log):
+            durable = len(self.log)
+            note(self.sync())
+
+        self.assertEqual(unanswered, {})
+        self.assertGreater(len(acknowledged), 30)
+        stored = {}
+        for write in self.log:
+            tasks = {one["task"]: one["delay_ms"] for one in write["records"] if one["type"] == "task_enqueued"}
+            keys = {one["task"]: int(one["key"]) for one in write["records"] if one["type"] == "key_used"}
+            self.assertEqual(keys, {task: delay for task, delay in tasks.items() if delay % 3})
+            self.assertFalse(set(keys.values()) & set(stored.values()), "a key's task was stored twice")
+            stored |= tasks
+        self.assertLessEqual(set(acknowledged), stored.items())
+
+    def test_a_core_without_a_log_refuses_a_folder_that_holds_tasks(self):
+        data = ("--data-dir", self.folder)
+        for _ in range(2):  # its own folder stays usable
+            broker = self.broker(*data, "--core", core(self.language))
+            broker.enqueue()
+            broker.stop()
+        broker = self.broker(*data, "--core", self.command)
+        broker.enqueue('"owl"')
+        broker.stop()
+        for folder in (EXAMPLE, EXAMPLE / "stages/3-fencing"):
+            status, output = self.run_to_end("broker", "--port", 0, *data, "--core", core(self.language, folder))
+            self.assertEqual(status, 1)
+            self.assertRegex(output, "holds tasks.*--data-dir.*--fresh")
+        leased = self.broker(*data, "--core", self.command).lease(max=9)
+        self.assertEqual([task["payload"] for task in leased], ["owl"])
 
     def test_the_full_broker_reads_keys_that_have_expired_and_were_used_again(self):
         data, owl = ("--data-dir", self.folder), {"payload": 1, "idempotency_key": "owl"}

@@ -123,6 +123,32 @@ class InPython(ClusterTest):
             self.assertIn(f"promises kept: {kept} of {kept + 1}\n", output)
 
 
+class LostDisk(ClusterTest):
+    def test_a_node_with_a_new_folder_is_refused_until_its_own_is_back(self):
+        cluster = self.cluster(3, "--core", python())
+        folders = [self.folder / f"node-{number}" for number in cluster.numbers]
+        records = [folder / "peer-disks" for folder in folders]
+        wait_for(lambda: all(file.exists() and file.read_text().count("\n") == 2 for file in records), "all to meet")
+        cluster.kill(3)
+        cluster.put_until_done(cluster.running[1], "seat", b"ann")
+        cluster.kill_all()
+        original = folders[1].rename(self.folder / "original")
+        cluster.start(2)
+        cluster.start(3).wait_for_line("refused node 2.*original data folder.*delete all")
+        self.assertEqual([node.get_once("seat") for node in cluster.nodes()], [503, 503])
+        cluster.kill(2)
+        shutil.rmtree(folders[1])
+        original.rename(folders[1])
+        self.assertEqual(cluster.start(2).get("seat"), b"ann")
+
+        cluster.kill(3)
+        records[2].write_text("1 x\n")
+        flags = ("--id", 3, "--port", 0, "--peers", cluster.peers, "--data-dir", folders[2], "--core", python())
+        status, output = self.run_to_end(NODE, *flags)
+        self.assertEqual(status, 1)
+        self.assertIn("peer-disks is damaged", output)
+
+
 class InTypeScript(InPython):
     core = staticmethod(typescript)
 

@@ -63,6 +63,31 @@ class ScriptTests(RaftHostTests, HomeworkTests):
         for task, verb, status in [(2, "ack", 409), (1, "extend", 204), (1, "nack", 204), (1, "ack", 409)]:
             self.assertEqual(broker.ask("POST", f"{TASKS}/{task}/{verb}", {"lease": first["lease"]}).status, status)
 
+    def test_a_broker_in_a_new_folder_rejects_the_tokens_of_the_old_one(self):
+        tokens = []
+        for _ in range(2):
+            broker = self.server("01-queue/stages/4-log/queue")
+            broker.ask("POST", TASKS, {"payload": 1})
+            tokens.append(broker.ask("POST", LEASES, {"worker": "ann"}).json["tasks"][0]["lease"])
+        acks = [broker.ask("POST", f"{TASKS}/1/ack", {"lease": token}) for token in tokens]
+        self.assertEqual([ack.status for ack in acks], [409, 204])
+
+    def test_a_queue_without_a_log_refuses_stored_tasks_and_has_its_own_default_folder(self):
+        broker = self.server("01-queue/stages/4-log/queue")
+        broker.ask("POST", TASKS, {"payload": "owl"})
+        broker.kill()
+        for core in ("01-queue/queue", "01-queue/stages/3-fencing/queue"):
+            done = run(*self.program(core), *broker.command[-2:])
+            self.assertEqual(done.returncode, 1)
+            self.assertRegex(done.stdout + done.stderr, "holds tasks.*--data-dir")
+        (task,) = broker.start().ask("POST", LEASES, {"worker": "ann", "max": 9}).json["tasks"]
+        self.assertEqual(task["payload"], "owl")
+
+        command = [*self.program("01-queue/queue"), f"--port={free_port()}"]
+        process = self.enterContext(subprocess.Popen(command, cwd=broker.home, stdout=subprocess.PIPE, text=True))
+        self.addCleanup(process.kill)
+        self.assertRegex(next(line for line in process.stdout if "Listening" in line), r"data/queue-\w+-in-memory ")
+
     def test_an_idempotency_key_stores_a_task_once(self):
         def enqueue(*keys):
             tasks = [{"payload": key, "idempotency_key": key} for key in keys]

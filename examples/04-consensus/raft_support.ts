@@ -326,8 +326,8 @@ export abstract class Server {
   /** Atomically replaces the saved snapshot and log. `entries` begin at index snapshot.lastIndex + 1. */
   saveSnapshot(snapshot: Snapshot, entries: Entry[]): void {
     this.#disk.snapshot = snapshot;
-    this.#savedLog = [{ term: snapshot.lastTerm, command: NO_OP }, ...entries].map(encodeEntry);
     this.#records = encodeSnapshot(snapshot);
+    this.#savedLog = [{ term: snapshot.lastTerm, command: NO_OP }, ...entries].map(encodeEntry);
     this.#save(this.#disk.vote);
     for (let position = 1; position <= entries.length; position++) {
       const first = String(snapshot.lastIndex + position);

@@ -1,5 +1,6 @@
 """The store's nodes in Python and TypeScript answer as those in C++ do, and keep its promises."""
 
+import shutil
 import sys
 import unittest
 
@@ -69,6 +70,46 @@ class Dashboard(test_store.StoreTest):
         self.kill(1)
         wait_for(lambda: [one["heard"] for one in self.nodes[3].cluster()["members"]] == [False, True, True],
                  "node 1 to be unreachable")
+
+
+class LostDisk(test_store.StoreTest):
+    flags = ("--core", f"'{sys.executable}' -B '{test_store.EXAMPLE}/stages/4-quorum/store.py'")
+
+    def test_a_node_with_a_new_folder_is_refused_until_a_new_cluster_starts(self):
+        self.nodes[3].put_until_done("alps", "lake.jpg", "?level=all")
+        for number in test_store.NUMBERS:
+            self.kill(number)
+        shutil.rmtree(self.folder / "2")
+        self.start_node(2)
+        self.start_node(3)
+        self.nodes[3].wait_for_line("refused node 2.*--new-cluster")
+        self.assertEqual(self.nodes[3].ask("GET", "/kv/alps")[0], 503)
+        self.kill(3)
+        self.start_node(3, "--new-cluster")
+        wait_for(lambda: self.nodes[2].get("alps") == b"lake.jpg", "a quorum read")
+
+
+class InMemory(RealTest):
+    def test_a_node_rejoins_and_its_request_numbers_fit(self):
+        def start(number, core):
+            node = test_store.Node(test_store.NODE, "--id", number, "--port", 0, "--peers", peers, "--in-memory",
+                                   "--core", core)
+            self.addCleanup(node.clean_up)
+            node.wait_until_it_listens()
+            return node
+
+        for program, suffix in ((sys.executable, "py"), (find_node(), "ts")):
+            for name in ("node", "stages/4-quorum/store"):
+                core = f"'{program}' '{test_store.EXAMPLE}/{name}.{suffix}'"
+                peers = f"1=127.0.0.1:{free_port()},2=127.0.0.1:{free_port()}"
+                first, second = start(1, core), start(2, core)
+                second.put_until_done("alps", "lake.jpg")
+                first.kill()
+                if name != "node":  # the complete node records its peers' disks itself
+                    first = start(1, core)
+                    wait_for(lambda first=first: first.get("alps") == b"lake.jpg", "a quorum read")
+                    first.kill()
+                second.kill()
 
 
 class FixedLeader(test_store.StoreTest):

@@ -83,7 +83,7 @@ class LostDisk(test_store.StoreTest):
         self.start_node(2)
         self.start_node(3)
         self.nodes[3].wait_for_line("refused node 2.*--new-cluster")
-        self.assertEqual(self.nodes[3].ask("GET", "/kv/alps")[0], 503)
+        self.assertEqual(self.nodes[3].get("alps"), "too_old")
         self.kill(3)
         self.start_node(3, "--new-cluster")
         wait_for(lambda: self.nodes[2].get("alps") == b"lake.jpg", "a quorum read")

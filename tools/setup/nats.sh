@@ -2,13 +2,13 @@
 # is built from its Go module. Go itself comes from the same module proxy, and is deleted afterwards.
 # shellcheck shell=bash
 
-nats_module=github.com/nats-io/nats-server/v2@v2.14.5 # Go verifies it against its checksum database
-go_version=1.26.8
+nats_module=github.com/nats-io/nats-server/v2@v2.15.4 # Go verifies it against its checksum database
+go_version=1.27.5
 
 go_for_this_machine() { # prints Go's name for the platform, and the SHA-256 of its toolchain
   case $(uname -sm) in
-    'Linux x86_64') echo linux-amd64 30c2b1bf7dcc88d3eb0a1364e47ddd9128edb3110a30e8a0ef61cd5856b31de7 ;;
-    'Linux aarch64') echo linux-arm64 02b36b6787b3ac767668f630e2998df45a3b1f9ffee08d1bf3ef6487cd658d99 ;;
+    'Linux x86_64') echo linux-amd64 4759eb3a2fe575e774414e1d470f4ba6306dabcd41721064d788ef09836a1476 ;;
+    'Linux aarch64') echo linux-arm64 925e6c32e83fc4081e5728484cfb43feefb530e39d38ee355a9753dba7d0993e ;;
     *) return 1 ;;
   esac
 }

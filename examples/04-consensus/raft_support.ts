@@ -172,7 +172,7 @@ export abstract class Server {
     const old = replaceFrom(this.#savedLog, position, encoded);
     let same = 0; // these are not written again, because a whole log may not fit in one write
     while (old[same] && encoded[same] && isSameEntry(old[same], encoded[same])) same++;
-    this.#save({ type: "log_from", first: digits("the first index to save", first + same), entries: encoded.slice(same) });
+    this.#save({ type: "log_from", first: digits("the first index", first + same), entries: encoded.slice(same) });
   }
 
   // ---- The line protocol ------------------------------------------------------------------------
@@ -426,7 +426,7 @@ function encodeEntry({ term, command }: Entry): WireEntry {
   return { term: digits("Entry.term", term), payload: command.client ? withoutClient(command) : command };
 }
 
-/** Returns the replaced items. splice() would need an argument for each new item, and a long log overflows the stack. */
+/** Returns the replaced items. splice() takes an argument for each new item, so a long log overflows the stack. */
 function replaceFrom<Item>(list: Item[], position: number, items: Item[]): Item[] {
   const old = list.splice(position);
   for (const item of items) list.push(item);

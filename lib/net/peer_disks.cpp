@@ -11,7 +11,7 @@ namespace net {
 
 namespace {
 
-constexpr std::string_view file_name = "peer-disks";  // a line for each peer: its ID, and its disk's
+constexpr std::string_view file_name = "peer-disks";  // each line has a peer's ID and its disk's
 constexpr std::string_view draft_name = "peer-disks.new";
 constexpr std::uint64_t max_file_bytes = 1 << 20;
 

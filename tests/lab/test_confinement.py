@@ -177,11 +177,16 @@ class Confinement(test_grade.Grading):
         self.assertEqual([row["result"] for row in rows], ["passed"] * 2)
         self.assertEqual((self.out / f"reports/ann/{NAME}/ballots.py").read_text(), writes)
 
-    def test_bash_can_be_the_compilers_shell(self):
+    def test_the_compiler_may_be_a_bash_script_that_runs_one_from_elsewhere(self):
         self.assertEqual(test_grade.build.build([], [LAUNCHER]).error, "")
-        sandbox = Sandbox(self.folder, str(test_grade.build.BUILD / LAUNCHER), python="", node="", compiler="")
-        shell = [*sandbox.for_compiler(), "/bin/bash", "--norc", "-c", "echo a | sort"]
-        self.assertEqual(subprocess.check_output(shell), b"a\n")
+        wrapper, real = self.folder / "wrapper/bin/c++", self.folder / "gcc/bin/g++"
+        for file, line in ((wrapper, f'exec {real} "$@"'), (real, 'echo "COLLECT_GCC=$0" >&2; echo ran | sort')):
+            commands.write_files({file.name: f"#!/bin/bash\n{line}\n"}, file.parent)
+            file.chmod(0o755)
+        compilers = test_grade.toolchain.behind_wrapper(str(wrapper))
+        sandbox = Sandbox(self.folder, str(test_grade.build.BUILD / LAUNCHER), "", "", compilers)
+        done = subprocess.run([*sandbox.for_compiler(), wrapper], capture_output=True, text=True, check=False)
+        self.assertEqual(done.stdout, "ran\n", done.stderr)
 
     def test_the_compiler_reads_only_the_answer_and_the_headers(self):
         solved, solution = CPP.solved(), ROOT / f"exercises/{NAME}/solution/ballots"

@@ -30,7 +30,7 @@ class Sandbox:
     launcher: str  # empty for --unconfined
     python: str
     node: str
-    compiler: str
+    compilers: Sequence[str]  # the build's compiler, which may be a wrapper, and the program that it runs
 
     @staticmethod
     def inherited() -> "Sandbox | None":
@@ -40,7 +40,7 @@ class Sandbox:
 
     @property
     def environment(self) -> dict[str, str]:
-        return {VARIABLE: json.dumps([str(self.folder), self.launcher, self.python, self.node, self.compiler])}
+        return {VARIABLE: json.dumps([str(self.folder), self.launcher, self.python, self.node, self.compilers])}
 
     @property
     def answers(self) -> Path:
@@ -106,13 +106,13 @@ class Sandbox:
 
     def for_answer(self, program: str, variables: Sequence[str]) -> list[str]:
         """The words before an interpreter or a compiled answer."""
-        reads = installation_of(program if program in (self.python, self.node) else self.compiler, "share/zoneinfo")
+        reads = installation_of([program] if program in (self.python, self.node) else self.compilers, "share/zoneinfo")
         reads += [ROOT / "node_modules"] if program == self.node else []
         return self.confining([program, *FOR_SANITIZERS, *reads], [], variables, self.scratch)
 
     def for_compiler(self, reads: Iterable[Path] = (), writes: Iterable[Path] = ()) -> list[str]:
         """The words before the compiler, or before any other tool that reads what it wrote."""
-        installed = installation_of(self.compiler, "bin", "include", "libexec", "*-linux-gnu")
+        installed = installation_of(self.compilers, "bin", "include", "libexec", "*-linux-gnu")
         variables = ["PATH", "CCACHE_DISABLE=1", f"LAB_ROOT={ROOT}", f"LAB_COPIES={self.course}"]
         return self.confining([*installed, *reads], writes, variables, may_spawn=True)
 
@@ -123,7 +123,7 @@ class Sandbox:
         self.answers.mkdir()
         own.touch()
         marker.touch()
-        words = self.for_compiler([*installation_of(self.python), *installation_of(self.node)])
+        words = self.for_compiler(installation_of([self.python, self.node]))
         done = subprocess.run([*words, "/bin/sh", "-c", PROBE, "probe", own, marker, *private],
                               capture_output=True, text=True, errors="replace", check=False)
         readable = done.stdout.splitlines()
@@ -139,8 +139,8 @@ def cannot_confine(why: str) -> Broken:
                   "     On a disposable machine that holds nothing else, you can add --unconfined.")
 
 
-def installation_of(program: str, *more: str) -> list[Path]:
-    """Its libraries and the system's, and `more` beside them. A virtual environment's Python is a link to another."""
-    prefixes = [*SYSTEM, *(path.parents[1] for path in (Path(program), Path(program).resolve()) if program)]
+def installation_of(programs: Sequence[str], *more: str) -> list[Path]:
+    """Their libraries and the system's, and `more` beside them. A virtual environment's Python is a link to another."""
+    prefixes = [*SYSTEM, *(path.parents[1] for one in programs if one for path in (Path(one), Path(one).resolve()))]
     patterns = ["lib", "lib64", "pyvenv.cfg", *more]
     return sorted({path for prefix in prefixes for pattern in patterns for path in prefix.glob(pattern)})

@@ -1,6 +1,7 @@
 """Says where this machine's interpreters and compiler differ from those in the book's editor."""
 
 import functools
+import os
 import re
 import shutil
 import subprocess
@@ -26,6 +27,16 @@ def compiler_path() -> str:
     cache = BUILD / "CMakeCache.txt"
     path = re.search(r"(?m)^CMAKE_CXX_COMPILER:\w+=(.+)", cache.read_text(errors="replace") if cache.exists() else "")
     return (path and shutil.which(path[1])) or ""
+
+
+def behind_wrapper(compiler: str) -> list[str]:
+    """This compiler's path, and the path that g++ or clang reports as its own. They differ for a script or ccache."""
+    if not compiler:
+        return []
+    banner = subprocess.run([compiler, "-v"], capture_output=True, text=True, check=False).stderr
+    reported = re.findall(r"(?m)^COLLECT_GCC=(.+)", banner)
+    reported += [f"{folder}/clang" for folder in re.findall(r"(?m)^InstalledDir: (.+)", banner)]
+    return [compiler, *filter(None, map(shutil.which, reported))]
 
 
 def compiler() -> str:
@@ -56,7 +67,8 @@ def version_of(python: str) -> tuple[int, ...]:
 
 def python_for_grading(may_install: bool) -> str:
     """The path of the first Python that is as new as the page's, or else of the usual one."""
-    usual = [interpreters.python(), "python3"]
+    on_path = (shutil.which("python3", path=folder) for folder in os.get_exec_path())  # ./lab puts its own first
+    usual = [interpreters.python(), *filter(None, on_path)]
     chosen = next((python for python in usual if version_of(python) >= PAGE_PYTHON), "")
     if not chosen and may_install:
         installing = subprocess.run([ROOT / "tools/setup/page-python", "{}.{}".format(*PAGE_PYTHON)], check=False)

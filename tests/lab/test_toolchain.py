@@ -101,7 +101,7 @@ class Conda(OtherLinux):
             self.lab(*command)
         create, install = self.called("micromamba")
         self.assertIn(" create ", create)
-        self.assertRegex(install, " install .*clangxx=19")
+        self.assertRegex(install, " install .*clangxx=22")
 
     def test_the_book_brings_the_playgrounds_compiler(self):
         self.stub("micromamba", CONDA)

@@ -1,4 +1,5 @@
 # What ./lab test unit, fmt and tidy add to environment.yml. It stands in for the sets unit, clang and style of packages.txt.
+# clang-format and ShellCheck have Debian 12's versions, so that every machine asks for the same style.
 channels:
   - conda-forge
   - nodefaults
@@ -6,8 +7,9 @@ dependencies:
   - rapidcheck=2023.4.13
   - benchmark=1.9
   - ccache
-  - clangxx=19
-  - compiler-rt=19
-  - clang-tools=19
+  - clangxx=22
+  - compiler-rt=22
+  - clang-tools=22
+  - clang-format-19
   - shellcheck=0.9
   - git

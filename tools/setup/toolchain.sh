@@ -59,11 +59,11 @@ run_conda() ( # run_conda create|install ENVIRONMENT...
     $(conda_packages "${@:2}")
 )
 
-# The presets and tools call clang by Debian's names.
+# The presets and tools call clang by Debian's names, whichever version the toolchain has.
 link_versioned_names() {
   local name bin=$LAB_HOME/toolchain/bin
-  for name in clang++ clang-tidy; do
-    [ ! -e "$bin/$name" ] || [ -e "$bin/$name-19" ] || ln -s "$name" "$bin/$name-19"
+  for name in clang++-19 clang-tidy-22; do
+    [ ! -e "$bin/${name%-*}" ] || [ -e "$bin/$name" ] || ln -s "${name%-*}" "$bin/$name"
   done
 }
 

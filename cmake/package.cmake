@@ -39,9 +39,9 @@ lab_install_programs(examples "^[^-]+$")  # not the simulator of each stage: web
 lab_install_programs(web/modules .)
 lab_install_programs(exercises "^exercise_")
 
-# The C and C++ runtimes come from the reader's system. Other libraries change their versions between Debian releases.
+# Only the C library comes from the reader's system. Its libstdc++ may be older than the compiler that built the package.
 install(RUNTIME_DEPENDENCY_SET libraries DESTINATION ${packaged_build}/runtime
-  PRE_EXCLUDE_REGEXES "^ld-linux" "^lib(c|m|gcc_s|stdc\\+\\+)\\.so")
+  PRE_EXCLUDE_REGEXES "^ld-linux" "^lib(c|m|dl|rt|pthread)\\.so")
 
 # ./lab up serves the book with mdBook, which renders it again from src/.
 install(PROGRAMS .lab/python/bin/mdbook DESTINATION ${packaged_build}/runtime)

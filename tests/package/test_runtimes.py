@@ -1,4 +1,4 @@
-"""The oldest C and C++ runtimes that the tarball runs with, as docs/packaging.md states them."""
+"""The oldest C library that the tarball runs with, as docs/packaging.md states it."""
 
 import os
 import platform
@@ -8,8 +8,8 @@ import tempfile
 import unittest
 from pathlib import Path
 
-NEWEST = {"GLIBC": (2, 34), "GLIBCXX": (3, 4, 30), "CXXABI": (1, 3, 13)}  # the last two are GCC 12's
-SYSTEM_LIBRARIES = r"ld-linux.*|lib(c|m|dl|rt|pthread|util|gcc_s|stdc\+\+)\.so\.\d+"
+NEWEST_GLIBC = (2, 34)
+SYSTEM_LIBRARIES = r"ld-linux.*|lib(c|m|dl|rt|pthread|util)\.so\.\d+"
 
 
 def is_program(file):
@@ -17,7 +17,7 @@ def is_program(file):
         return content.read(4) == b"\x7fELF"
 
 
-@unittest.skipIf(platform.libc_ver()[1] != "2.36", "the limits hold for a package that was built on Debian 12")
+@unittest.skipIf(platform.libc_ver()[1] != "2.36", "the limit holds for a package that was built on Debian 12")
 class Runtimes(unittest.TestCase):
     def test_no_program_needs_a_newer_runtime_or_another_library(self):
         folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
@@ -29,7 +29,7 @@ class Runtimes(unittest.TestCase):
             with self.subTest(program.name):
                 headers = subprocess.check_output(["objdump", "--private-headers", program], text=True)
                 needs = headers.partition("Version References:")[2]
-                for name, version in re.findall(r"\b(GLIBC|GLIBCXX|CXXABI)_([\d.]+)", needs):
-                    self.assertLessEqual(tuple(map(int, version.split("."))), NEWEST[name], name)
+                for version in re.findall(r"\bGLIBC_([\d.]+)", needs):
+                    self.assertLessEqual(tuple(map(int, version.split("."))), NEWEST_GLIBC)
                 for library in set(re.findall(r"NEEDED +(\S+)", headers)) - bundled:
                     self.assertRegex(library, f"^({SYSTEM_LIBRARIES})$")

@@ -53,7 +53,7 @@ advise_tarball() { # advise_tarball SET...
   case $(uname -m) in x86_64 | aarch64) ;; *) return 0 ;; esac
   [ "${arguments[0]:-}" != test ] || return 0 # the prebuilt course has no tests
   case " $* " in *' unit '* | *' package '* | *' nats '* | *' etcd '* | *' recipes '*) return 0 ;; esac
-  mend+=("- Download the prebuilt course (needs glibc 2.34 and GCC 12's libstdc++; C++ exercises only in the"
+  mend+=("- Download the prebuilt course (needs glibc 2.34; C++ exercises only in the"
     "  browser): $page")
 }
 

@@ -14,7 +14,7 @@ require_working_programs() {
   local error
   error=$("$LAB_PROGRAM" --help 2>&1) ||
     fail "the programs of this package do not run on this machine:" "${error%%$'\n'*}" \
-      "They need Linux with glibc 2.34 and GCC 12's libstdc++, or newer, and were built from" \
+      "They need Linux with glibc 2.34 or newer, and were built from" \
       "$(cat "$LAB_BUILD/PREBUILT")." \
       "Clone the repository instead: ./lab then builds them here, or in a container."
 }

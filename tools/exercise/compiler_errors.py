@@ -10,6 +10,7 @@ from sources import text_of
 from stages import ROOT
 
 ERROR = r"\b(fatal )?error: |undefined reference"
+LINKER_FAILED = r"error: (ld returned|linker command failed)"
 # g++ 16 prints a note as a bullet, with its place on the next line.
 NESTED_NOTE = re.compile(r"^ +[•*] (.*)\n +(\S.*:\d+:\d+):$", re.MULTILINE)
 SHOWN_NOTES = 3
@@ -23,6 +24,8 @@ def first_error(output: str, files: Sequence[Path] = ()) -> str:
     at = next((at for at, line in enumerate(lines) if re.search(ERROR, line)), None)
     if at is None:
         return "\n".join(lines[-10:])
+    if at and re.search(LINKER_FAILED, lines[at]):
+        at -= 1  # the linker's own message lacks the word "error"
 
     def is_own(index: int) -> bool:
         return any(re.search(rf"{re.escape(f'{file.parent.name}/{file.name}')}:\d", lines[index]) for file in files)

@@ -246,9 +246,12 @@ test('each page links to its chapter and to the running systems, and copies its 
     await lab.run(`./lab down ${system}`);
     await link.waitFor({ state: 'detached' });
   }
+  await queue.route('**/links.json', (route) => route.fulfill({ json: [] })); // as if ./lab had not started it
   await queue.goto('/');
+  await queue.getByLabel('I started this with Docker Compose').waitFor();
+  assert.equal(await queue.locator('.command').count(), 0);
   await queue.context().grantPermissions(['clipboard-read', 'clipboard-write']);
-  await queue.getByLabel('Started with').selectOption('Docker Compose');
+  await queue.getByLabel('I started this with Docker Compose').check();
   await card(queue, 'Freeze a worker').getByRole('button').last().click();
   await queue.getByText('Copied').waitFor();
   assert.equal(await queue.evaluate(() => navigator.clipboard.readText()), 'docker compose unpause worker-2');

@@ -1,11 +1,13 @@
 // What a reader is told about their own core under ./lab up --mine, for the solution of every exercise that can run.
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { test } from 'node:test';
 
 import { isChosen } from '../chosen.mjs';
-import { shot } from './book.mjs';
+import { openAt, shot } from './book.mjs';
 import { openLab } from './lab.mjs';
+import { freePort } from './nodes.mjs';
 
 const DONE = /^Done/;
 const REFUSED = /was last seen leading, but the core refused this request/;
@@ -17,8 +19,8 @@ const ROWS = {
   'late-worker': [/^Added/, /broker is not responding/, { poison: /has handed out poison\.jpg [\d,]+ times/ }],
   retry: [/^Added/, /broker is not responding/, { poison: /1 task is a dead letter/, also: 'typescript' }],
   log: [/^Added/, /broker is not responding/, { poison: /1 task is a dead letter/ }],
-  albums: [DONE, /store-2 and store-3 are leading/],
-  replicate: [DONE, /no responding node is leading/],
+  albums: [DONE, /store-2 and store-3 are leading/, { start: /are leading/ }],
+  replicate: [DONE, /no responding node is leading/, { start: /no responding node has shown that it leads/ }],
   'leader-dies': [DONE, SUCCESSOR],
   'split-brain': [DONE, SUCCESSOR, { partition: '1,2 / 3' }],
   'old-answer': [DONE, SUCCESSOR],
@@ -66,7 +68,7 @@ test('every solution that can run on real nodes has a row', () => {
   for (const some of Object.values(solutions)) assert.deepEqual(Object.keys(some).sort(), Object.keys(ROWS).sort());
 });
 
-for (const [row, [result, afterKill, { also, poison, partition } = {}]] of Object.entries(ROWS)) {
+for (const [row, [result, afterKill, { also, poison, partition, start } = {}]] of Object.entries(ROWS)) {
   for (const language of also ? ['python', also] : ['python']) {
     const [{ system, lacks, files }, [name]] = [solutions[language][row], row.split(' ')];
     if (!isChosen(system)) continue;
@@ -79,8 +81,8 @@ for (const [row, [result, afterKill, { also, poison, partition } = {}]] of Objec
       }
       await banner(page, `This page shows your code in my/${name}. ${lacks}`);
       assert.ok(printed.includes(lacks) && !/takes over|any node|nothing is lost/.test(printed), printed);
-      await banner(page, name === 'albums' ? /are leading/ : /-\d is leading|3 workers are taking|Connected/);
-      assert.equal(await page.locator('#status').getAttribute('mood'), name === 'albums' ? 'warning' : 'good');
+      await banner(page, start ?? /-\d is leading|3 workers are taking|Connected/);
+      assert.equal(await page.locator('#status').getAttribute('mood'), start ? 'warning' : 'good');
       assert.equal(await page.locator('.lab-broken').count(), 0);
 
       await (await submitDefaultForm(page, system)).getByText(result).first().waitFor();
@@ -97,6 +99,7 @@ for (const [row, [result, afterKill, { also, poison, partition } = {}]] of Objec
       }
       await shot(page, `mine-${row}-${language}`);
 
+      await page.locator('#experiments').getByText(/kill (?!worker)/).first().waitFor();
       const cards = await page.locator('#experiments').innerText();
       const { stdout: status } = await lab.run('./lab status');
       assert.doesNotMatch(cards, /watch|times out|other server/i);
@@ -111,17 +114,55 @@ for (const [row, [result, afterKill, { also, poison, partition } = {}]] of Objec
   }
 }
 
-/** Starts a solution in Python, whose `handler` returns without a reply if `when`. Returns the lab and the page. */
-async function upWithSilent(context, row, handler, when = 'True') {
+/** Starts a solution in Python, whose `handler` only runs `statement` if `when`. Returns the lab and the page. */
+async function upWithSilent(context, row, handler, when = 'True', statement = 'return') {
   const { system, files } = solutions.python[row];
   const declaration = new RegExp(`^( +)def ${handler}\\(.*:\\n`, 'm');
   const [file] = Object.entries(files).find(([name, text]) => !name.includes('support') && declaration.test(text));
   const lab = await openLab(context);
-  const silent = { ...files, [file]: files[file].replace(declaration, `$&$1    if ${when}: return\n`) };
+  const silent = { ...files, [file]: files[file].replace(declaration, `$&$1    if ${when}: ${statement}\n`) };
   return { lab, ...(await lab.upMine(system, row.split(' ')[0], silent)) };
 }
 
+const member = (page, name) => page.locator('.lab-member', { hasText: name });
+
 if (isChosen('store')) {
+  test('a store that never votes has a candidate, and sends no client to it', async (context) => {
+    const { lab, page } = await upWithSilent(context, 'split-brain', 'on_stand');
+    await member(page, 'store-3').getByText('candidate').waitFor();
+    assert.match((await lab.run('./lab status')).stdout, /^store-3 .* candidate /m);
+    await page.getByLabel('Send to').selectOption({ label: 'store-1' });
+    await press(page, 'Write');
+    await page.locator('#result').getByText(/^Write “alps”: .*node 3 .* does not claim to lead/).waitFor();
+    await shot(page, 'mine-candidate');
+  });
+
+  test("a store that the page's read crashes shows the key, and says that the page reads", async (context) => {
+    const { page } = await upWithSilent(context, 'albums', 'on_get', 'True', 'raise ValueError');
+    await banner(page, '3 of 3 nodes respond');
+    await press(page, 'Write');
+    await banner(page, /store-1 is not responding/);
+    await banner(page, /endless loop appears there after 30 s.*this page sends reads/);
+    await page.locator('.lab-chip', { hasText: /….*1\.1/ }).waitFor();
+    await shot(page, 'mine-crashing-read');
+  });
+
+  test('a slow request does not replace the result of a later one', async (context) => {
+    const lab = await openLab(context);
+    const page = await lab.up('store');
+    await banner(page, 'store-3 leads');
+    await lab.run('./lab pause store-2');
+    const timedOut = page.waitForResponse('**/kv/slow?level=all').then((response) => response.finished());
+    for (const [key, level] of [['slow', 'all'], ['fast', 'quorum']]) {
+      await page.getByLabel('Key').fill(key);
+      await page.getByLabel('Level').selectOption(level);
+      await press(page, 'Write');
+    }
+    await timedOut;
+    await page.waitForResponse('**/cluster');
+    assert.match(await page.locator('#result', { hasNotText: 'Waiting' }).innerText(), /fast/);
+  });
+
   test('a store that never answers a read has unknown values, and another core starts afresh', async (context) => {
     const { lab, page } = await upWithSilent(context, 'albums', 'on_get');
     await banner(page, '3 of 3 nodes respond');
@@ -159,6 +200,15 @@ if (isChosen('queue')) {
     await banner(plain, 'It reports no queue');
     await press(plain, 'Add a photo');
     await plain.getByText('No worker is polling this queue.').waitFor();
+    assert.equal(await plain.locator('#status').getAttribute('mood'), 'bad');
+  });
+
+  test('a queue without counts says that its list of dead letters is incomplete', async (context) => {
+    const { page } = await (await openLab(context)).upMine('queue', 'retry', solutions.python.retry.files);
+    const tasks = Array(25).fill({ payload: { photo: 'poison.jpg' }, max_attempts: 1 });
+    await page.request.post('/queues/demo/tasks', { data: { tasks } });
+    await page.getByText('Dead letters (the first 20)').waitFor();
+    await shot(page, 'mine-dead-letters');
   });
 }
 
@@ -175,6 +225,29 @@ if (isChosen('chat')) {
     await shot(page, 'mine-silent-chat');
   });
 
+  test('a chat that acknowledges a message but never delivers it says so', async (context) => {
+    const { page } = await upWithSilent(context, 'rooms', 'publish');
+    await comeIn(page);
+    await send(page, 'hello');
+    await banner(page, 'acknowledged your message as number 1, but has not delivered it');
+    await shot(page, 'mine-undelivered');
+  });
+
+  for (const server of ['python3 -B examples/03-chat/server.py', 'node examples/03-chat/server.ts']) {
+    test(`${server} offers no commands`, async (context) => {
+      const [port, [program, ...words]] = [await freePort(), server.split(' ')];
+      const child = spawn(program, [...words, '--in-memory', '--port', port]);
+      const browser = await openAt(`http://127.0.0.1:${port}`, () => child.kill());
+      context.after(() => browser.close());
+      await once(child.stdout, 'data');
+      const page = await browser.page();
+      await page.goto('/');
+      await comeIn(page);
+      await banner(page, 'Connected');
+      await page.locator('#experiments').waitFor({ state: 'hidden' });
+    });
+  }
+
   test('a chat that sends no history offers its stored messages', async (context) => {
     const { page } = await (await openLab(context)).upMine('chat', 'rooms', solutions.python.rooms.files);
     await comeIn(page);
@@ -187,6 +260,17 @@ if (isChosen('chat')) {
 }
 
 if (isChosen('consensus')) {
+  test('a Raft that ignores its leader is not called a follower', async (context) => {
+    const { lab, page } = await upWithSilent(context, 'raft 1', 'on_append_entries');
+    await page.locator('lab-events').getByText(/became the leader/).first().waitFor();
+    const { told } = await (await page.request.get('/log')).json();
+    assert.deepEqual(told.filter(({ kind }) => kind === 'follow'), []);
+    await lab.run('./lab kill node-2 node-3 node-4 node-5 && ./lab restart node-1');
+    await page.locator('lab-events').getByText(/node-1 started\./).last().waitFor();
+    await member(page, 'node-1').getByText('candidate').waitFor();
+    await shot(page, 'mine-deaf-raft');
+  });
+
   test('a Raft that never answers a write responds, and a frozen node has one description', async (context) => {
     const lab = await openLab(context);
     const { page } = await lab.upMine('consensus', 'raft', solutions.python['raft 3'].files); // it never commits

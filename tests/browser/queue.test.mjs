@@ -200,7 +200,7 @@ test('dead letters are retried and dropped without a mouse, and the focus is not
   await page.waitForTimeout(2500); // the page asks again meanwhile
   await page.keyboard.press('Enter');
   await count(page, 'dead', 'Dead letters', 1);
-  await page.getByText(`Task ${ids[0]} is pending again, with its attempts reset.`).waitFor();
+  await page.getByText(`Task ${ids[0]} is pending again.`).waitFor();
   const focused = () => page.evaluate(() => document.activeElement.getAttribute('aria-label'));
   assert.equal(await focused(), `Retry task ${ids[1]}`);
   await page.keyboard.press('Tab');
@@ -236,7 +236,7 @@ test('a press without an answer is told as unknown, a refused one with its reaso
   await page.route('**/retry', (route) => respond(route));
   await page.reload();
   await press();
-  await page.getByText(`No response, so task ${id} may or may not have changed.`).waitFor();
+  await page.getByText(`No response, so task ${id} may or may not have been retried.`).waitFor();
   respond = (route) => route.fulfill({ status: 507, json: { detail: "the broker's disk is full" } });
   await press();
   await page.getByText("The broker rejected that: the broker's disk is full.").waitFor();

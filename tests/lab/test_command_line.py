@@ -121,6 +121,11 @@ class CommandLine(LabTest):
                 self.assertEqual(done.returncode, 2, done.stdout + done.stderr)
                 self.assertIn(words, done.stdout + done.stderr)
 
+    def test_up_with_an_answer_suggests_only_the_systems_that_were_named(self):
+        suggestions = self.lab("up", "book", "store", "--mine", "split-brain").stderr
+        self.assertIn("./lab up store --mine split-brain", suggestions)
+        self.assertNotIn("queue", suggestions)
+
     def test_test_names_its_parts(self):
         listed = self.lab_ok("test", "--list")
         parts = re.findall(r"(?m)^part (\S+)", (ROOT / "tools/test/parts.txt").read_text())

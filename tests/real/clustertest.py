@@ -109,7 +109,7 @@ class Cluster:
         views = [node.cluster() for node in self.nodes()]
         told = Counter((view["term"], view["leader"]) for view in views if "leader" in view)
         for (term, leader), count in told.items():
-            leads = {(view["id"], view["term"]) for view in views if view["role"] == "leader"}
+            leads = {(view["id"], view["term"]) for view in views if view.get("role") == "leader"}
             if count > len(self.numbers) // 2 and (leader, term) in leads:
                 return leader
         return None

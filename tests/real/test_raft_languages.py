@@ -88,7 +88,7 @@ class InPython(ClusterTest):
         wait_for(lambda: late.get_once("list", "?consistency=stale") == b"Bob;", "the snapshot")
         cluster.kill_all()
         late = cluster.start(3)
-        self.assertGreater(late.cluster()["last_applied"], 0)
+        self.assertGreater(late.cluster()["commit_index"], 0)
         cluster.start(1)
         for sequence, status in ((2, 204), (1, 409), (2**64 - 1, 400)):
             wait_for(lambda sequence=sequence, status=status: append(late, sequence) == status, f"status {status}")

@@ -71,15 +71,27 @@ class Dashboard(test_store.StoreTest):
         wait_for(lambda: [one["heard"] for one in self.nodes[3].cluster()["members"]] == [False, True, True],
                  "node 1 to be unreachable")
 
+    def test_a_node_without_peers_is_a_candidate_without_a_majority(self):
+        self.kill(2)
+        self.kill(3)
+        wait_for(lambda: self.nodes[1].cluster().get("role") == "candidate", "an election")
+        self.assertIs(self.nodes[1].cluster()["hears_majority"], False)
+        self.assertEqual(self.nodes[1].ask("GET", "/ready")[0], 503)
+
 
 class FixedLeader(test_store.StoreTest):
     flags = ("--core", f"'{sys.executable}' -B '{test_store.EXAMPLE}/stages/2-copies/store.py'")
 
-    def test_a_stage_without_heartbeats_is_led_by_the_highest_id(self):
-        self.assertEqual([node.cluster()["role"] for node in self.nodes.values()], ["follower", "follower", "leader"])
+    def wait_for_leader(self, number):
+        """Only a write shows the leader."""
+
+    def test_a_stage_without_heartbeats_shows_its_leader_with_a_write(self):
+        view = self.nodes[1].cluster()
+        self.assertEqual((set(view), set(view["members"][2])), ({"id", "keys", "members"}, {"id", "address"}))
         self.assertEqual(self.nodes[1].put("alps", "lake.jpg"), "no_leader")
         self.nodes[3].put_until_done("alps", "lake.jpg", "?level=all")
         self.assertEqual(self.nodes[1].get("alps"), b"lake.jpg")
+        self.assertEqual([node.cluster()["role"] for node in self.nodes.values()], ["follower", "follower", "leader"])
 
 
 class InTheSimulator(unittest.TestCase):

@@ -19,12 +19,12 @@ std::optional<NodeView> view_in(std::string_view json) {
   const auto role = fields.text("role");
   const std::string counts = fields.number("term") ? "term" : "epoch";
   const auto term = fields.number(counts);
-  if (!role || !term) return std::nullopt;
-  return NodeView{.role = *role,
+  if (!role && !fields.number("id")) return std::nullopt;
+  return NodeView{.role = role.value_or("unknown"),
                   .counts = counts,
-                  .term = *term,
+                  .term = term,
                   .commit_index = fields.number("commit_index"),
-                  .knows_leader = *role == "leader" || fields.number("leader").has_value()};
+                  .knows_leader = role == "leader" || fields.number("leader").has_value()};
 }
 
 std::uint16_t port_of(const std::string& address) {

@@ -16,9 +16,9 @@
 namespace lab {
 
 struct NodeView {
-  std::string role;    // leader, follower, candidate
-  std::string counts;  // "term" or "epoch": what this system numbers its leaders by
-  std::uint64_t term = 0;
+  std::string role;                   // leader, follower, candidate, unknown
+  std::string counts;                 // "term" or "epoch": what this system numbers its leaders by
+  std::optional<std::uint64_t> term;  // nothing: a reader's core has shown none
   std::optional<std::uint64_t> commit_index;  // nothing: the node has no log
   std::uint64_t lag = 0;                      // entries behind the node that has committed most
   bool knows_leader = false;                  // it leads, or says who does

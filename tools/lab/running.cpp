@@ -50,11 +50,12 @@ struct Row {
 
   std::string words() const {
     if (!view) return now.words();
+    if (!view->term) return fmt::format("{}  {}", now.words(), printable(view->role));
     const std::string log = view->commit_index
                                 ? fmt::format("  commit {}  lag {}", *view->commit_index, view->lag)
                                 : "";
     return fmt::format("{}  {:<9}  {} {}{}", now.words(), printable(view->role), view->counts,
-                       view->term, log);
+                       *view->term, log);
   }
 };
 
@@ -73,8 +74,9 @@ std::string as_json(const NodeView& view) {
   const std::string log = view.commit_index ? fmt::format(R"(,"commit_index":{},"lag":{})",
                                                           *view.commit_index, view.lag)
                                             : "";
-  return fmt::format(R"(,"node":{{"role":{},{}:{}{}}})", json_text(view.role),
-                     json_text(view.counts), view.term, log);
+  const std::string term =
+      view.term ? fmt::format(",{}:{}", json_text(view.counts), *view.term) : "";
+  return fmt::format(R"(,"node":{{"role":{}{}{}}})", json_text(view.role), term, log);
 }
 
 std::string as_json(const std::vector<SystemRecord>& systems) {

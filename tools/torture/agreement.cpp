@@ -49,12 +49,16 @@ std::string shown(const std::string& essence) {
 
 bool are_level(const Replicas& replicas, const Nodes& nodes,
                const std::vector<core::NodeId>& which) {
-  std::set<std::optional<std::uint64_t>> places;
+  std::set<std::uint64_t> places;
   for (const core::NodeId id : which) {
     const std::string report = lab::http_body(nodes.port(id), replicas.status, patience);
-    for (const std::string& place : replicas.positions) places.insert(number_in(report, place));
+    const auto first = number_in(report, replicas.positions.front());
+    if (!first) return false;
+    for (const std::string& place : replicas.positions) {
+      places.insert(number_in(report, place).value_or(*first));  // --core reports only some
+    }
   }
-  return places.size() == 1 && places.begin()->has_value();
+  return places.size() == 1;
 }
 
 std::optional<std::string> find_difference(const Replicas& replicas, const Nodes& nodes,

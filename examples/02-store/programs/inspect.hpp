@@ -3,6 +3,7 @@
 #pragma once
 
 #include <array>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -31,22 +32,26 @@ inline std::string_view name_of(Role role) {
   return "";
 }
 
+inline void add_if_known(net::ObjectText& out, std::string_view name, std::optional<bool> value) {
+  if (value) out.json(name, *value ? "true" : "false");
+}
+
 template <class Core>
 std::string cluster_json(const Core& core) {
   net::ObjectText out;
-  out.number("id", core.config().self.value).text("role", name_of(core.role()));
-  out.number("epoch", core.epoch());
+  out.number("id", core.config().self.value);
+  if (const std::optional<Role> role = core.role()) out.text("role", name_of(*role));
+  if (const std::optional<Epoch> epoch = core.epoch()) out.number("epoch", *epoch);
   if (core.leader() != core::NodeId{}) out.number("leader", core.leader().value);
-  out.json("founded", core.is_founded() ? "true" : "false");
-  out.json("hears_majority", core.hears_majority() ? "true" : "false");
+  add_if_known(out, "founded", core.is_founded());
+  add_if_known(out, "hears_majority", core.hears_majority());
   out.number("keys", core.copies().size());
   const auto member = [&](const core::Peer& peer) {
-    return net::ObjectText()
-        .number("id", peer.id.value)
-        .text("address", peer.address)
-        .json("heard", core.hears(peer.id) ? "true" : "false")
-        .json("same_copies", core.has_same_copies(peer.id) ? "true" : "false")
-        .take();
+    net::ObjectText one;
+    one.number("id", peer.id.value).text("address", peer.address);
+    add_if_known(one, "heard", core.hears(peer.id));
+    add_if_known(one, "same_copies", core.has_same_copies(peer.id));
+    return one.take();
   };
   return out.json("members", net::array_text(core.config().members, member)).take();
 }

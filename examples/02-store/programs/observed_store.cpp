@@ -37,17 +37,14 @@ void ObservedStore::step(const core::Now& now, const Input& input, Ready& ready)
   }
 }
 
-/// The first two stages send no heartbeats. A core without peers leads itself, and one without a
-/// timer for heartbeats has a fixed leader, the highest ID.
+/// A core without peers leads itself.
 void ObservedStore::on_start(const core::Recovered<Protocol>& recovered, const Ready& ready) {
   for (const Record& record : recovered.snapshot) on_durable(record);
   for (const core::Write<Protocol>& write : recovered.log) {
     for (const Record& record : write.records) on_durable(record);
   }
-  const bool is_alone = !ready.peers || ready.peers->empty();
-  if (!is_alone && next_timeout()) return;
-  heartbeat_.leader = is_alone ? config_.self : config_.members.back().id;
-  heartbeat_.hears_majority = true;
+  events_.add(wall_, "starts", {.kind = "start"});
+  if (!ready.peers || ready.peers->empty()) leader_ = config_.self;
 }
 
 void ObservedStore::on_durable(const Record& record) {
@@ -69,9 +66,10 @@ void ObservedStore::on_receive(core::NodeId from, const Message& message) {
     known = std::max(known, version);
   };
   if (const auto* heartbeat = std::get_if<Heartbeat>(&message)) {
-    peer.fingerprint = heartbeat->copies;
+    peer.heartbeat = *heartbeat;
   } else if (const auto* replicate = std::get_if<Replicate>(&message)) {
     has(replicate->entry.key, replicate->entry.version);
+    if (!heartbeat_) leader_ = from;  // without heartbeats, only a write shows who leads
   } else if (const auto* compare = std::get_if<Compare>(&message)) {
     for (const auto& [key, version] : compare->versions) has(key, version);
   } else if (const auto* ack = std::get_if<Has>(&message); ack && keys_.contains(ack->number)) {
@@ -83,8 +81,11 @@ void ObservedStore::on_send(const Message& message) {
   if (const auto* replicate = std::get_if<Replicate>(&message)) {
     keys_[replicate->number] = replicate->entry.key;
     if (keys_.size() > config_.max_waiting) keys_.erase(keys_.begin());
+    if (!heartbeat_) leader_ = config_.self;
   }
-  if (const auto* stand = std::get_if<Stand>(&message); stand && stand->epoch > election_) {
+  const auto* stand = std::get_if<Stand>(&message);
+  if (stand != nullptr) asked_for_votes_at_ = now_;
+  if (stand != nullptr && stand->epoch > election_) {
     election_ = stand->epoch;
     note_reachability();
     events_.add(wall_, "epoch " + std::to_string(election_) + "  starts an election",
@@ -103,45 +104,79 @@ void ObservedStore::on_send(const Message& message) {
     events_.add(wall_, line, facts);
   }
   heartbeat_ = *heartbeat;
+  leader_ = heartbeat->leader;
 }
 
 void ObservedStore::note_reachability() {
   for (auto& [node, peer] : peers_) {
-    if (peer.was_reachable == hears(node)) continue;
-    peer.was_reachable = hears(node);
+    if (peer.was_reachable == is_reachable(node)) continue;
+    peer.was_reachable = is_reachable(node);
     const char* kind = peer.was_reachable ? "reachable" : "unreachable";
     events_.add(wall_, "node " + std::to_string(node.value) + " is " + kind, {kind, node});
   }
 }
 
-bool ObservedStore::hears(core::NodeId node) const {
+bool ObservedStore::is_reachable(core::NodeId node) const {
   const auto peer = peers_.find(node);
   if (peer == peers_.end()) return node == config_.self;
   return now_ - peer->second.heard_at < std::chrono::milliseconds(config_.silence_ms);
 }
 
-bool ObservedStore::has_same_fingerprint(const Peer& peer) const {
-  return peer.fingerprint != 0 && peer.fingerprint == heartbeat_.copies;
+/// A node that names no leader and requests no votes may be a follower or a stuck candidate.
+std::optional<Role> ObservedStore::role() const {
+  if (leader_ == config_.self) return Role::leader;
+  const auto silence = std::chrono::milliseconds(config_.silence_ms);
+  if (asked_for_votes_at_ && now_ - *asked_for_votes_at_ < silence && epoch() <= election_) {
+    return Role::candidate;
+  }
+  return leader_ == core::NodeId{} ? std::nullopt : std::optional(Role::follower);
 }
 
-/// Without a fingerprint, the replicas count as equal unless a message has shown a difference.
-bool ObservedStore::has_same_copies(core::NodeId node) const {
+std::optional<Epoch> ObservedStore::epoch() const {
+  return heartbeat_ ? std::optional(heartbeat_->epoch) : std::nullopt;
+}
+
+/// Without heartbeats, silence shows nothing.
+std::optional<bool> ObservedStore::hears(core::NodeId node) const {
+  if (!heartbeat_ && node != config_.self) return std::nullopt;
+  return is_reachable(node);
+}
+
+/// The stages' heartbeats always claim a majority, so the peers are counted as well.
+std::optional<bool> ObservedStore::hears_majority() const {
+  if (!heartbeat_) return std::nullopt;
+  const auto reachable = std::ranges::count_if(
+      config_.members, [&](const core::Peer& member) { return is_reachable(member.id); });
+  return heartbeat_->hears_majority && 2 * reachable > std::ssize(config_.members);
+}
+
+NotReady ObservedStore::not_ready() const {
+  if (!heartbeat_) return {};
+  Heartbeat own = *heartbeat_;
+  own.hears_majority = hears_majority() == true;
+  return why_not_ready(own, true);
+}
+
+bool ObservedStore::denies_leading(core::NodeId node) const {
   const auto peer = peers_.find(node);
-  if (peer == peers_.end()) return node == config_.self;
-  if (peer->second.fingerprint != 0 || heartbeat_.copies != 0) {
-    return has_same_fingerprint(peer->second);
-  }
-  return std::ranges::all_of(peer->second.versions, [&](const auto& known) {
-    const auto own = copies_.find(known.first);
-    return own != copies_.end() && own->second.version == known.second;
-  });
+  return peer != peers_.end() && peer->second.heartbeat && peer->second.heartbeat->leader != node;
+}
+
+/// The stages' heartbeats carry 0 instead of a fingerprint.
+std::optional<bool> ObservedStore::has_same_copies(core::NodeId node) const {
+  if (node == config_.self) return true;
+  const auto peer = peers_.find(node);
+  if (peer == peers_.end() || !peer->second.heartbeat || !heartbeat_) return std::nullopt;
+  const std::uint64_t theirs = peer->second.heartbeat->copies;
+  if (theirs == 0 && heartbeat_->copies == 0) return std::nullopt;
+  return theirs == heartbeat_->copies;
 }
 
 std::optional<Version> ObservedStore::version_at(core::NodeId node, const std::string& key) const {
   const auto peer = peers_.find(node);
-  if (peer == peers_.end() || !hears(node)) return std::nullopt;
+  if (peer == peers_.end() || !is_reachable(node)) return std::nullopt;
   const auto own = copies_.find(key);
-  if (own != copies_.end() && has_same_fingerprint(peer->second)) return own->second.version;
+  if (own != copies_.end() && has_same_copies(node) == true) return own->second.version;
   const auto known = peer->second.versions.find(key);
   return known == peer->second.versions.end() ? std::nullopt : std::optional(known->second);
 }

@@ -22,27 +22,30 @@ class ObservedStore : public AnyStore {
 
   void step(const core::Now& now, const Input& input, Ready& ready) noexcept;
 
-  // The same as on ToldStore.
+  // The same as on ToldStore, but empty for whatever the core's messages have not shown.
   const Config& config() const { return config_; }
-  Role role() const { return leader() == config_.self ? Role::leader : Role::follower; }
-  Epoch epoch() const { return heartbeat_.epoch; }
-  core::NodeId leader() const { return heartbeat_.leader; }
-  bool is_founded() const { return true; }  // bootstrapping is not visible from outside
-  bool hears(core::NodeId node) const;
-  bool hears_majority() const { return heartbeat_.hears_majority; }
-  bool has_same_copies(core::NodeId node) const;
+  std::optional<Role> role() const;
+  std::optional<Epoch> epoch() const;
+  core::NodeId leader() const { return leader_; }
+  std::optional<bool> is_founded() const { return {}; }
+  std::optional<bool> hears(core::NodeId node) const;
+  std::optional<bool> hears_majority() const;
+  std::optional<bool> has_same_copies(core::NodeId node) const;
   /// The durable entries. Their values are left empty.
   const std::map<std::string, Entry>& copies() const { return copies_; }
   std::uint64_t fingerprint() const { return fingerprint_; }
   std::optional<Version> version_at(core::NodeId node, const std::string& key) const;
   const page::RecentEvents& events() const { return events_; }
-  NotReady not_ready() const { return why_not_ready(heartbeat_, true); }
+  NotReady not_ready() const;
+
+  /// Whether the last heartbeat of that peer named another leader than itself, or none.
+  bool denies_leading(core::NodeId node) const;
 
  private:
   struct Peer {
     core::Instant heard_at;
     bool was_reachable = false;               // at the last heartbeat or election
-    std::uint64_t fingerprint = 0;            // 0: its heartbeats carry none
+    std::optional<Heartbeat> heartbeat;       // its last
     std::map<std::string, Version> versions;  // the highest that its messages have shown
   };
 
@@ -51,14 +54,16 @@ class ObservedStore : public AnyStore {
   void on_send(const Message& message);
   void note_reachability();
   void on_durable(const Record& record);
-  bool has_same_fingerprint(const Peer& peer) const;
+  bool is_reachable(core::NodeId node) const;
 
   Config config_;
   core::Instant now_;
   core::UnixTime wall_;
   page::RecentEvents events_;
-  Epoch election_ = 0;   // the last that this node started
-  Heartbeat heartbeat_;  // the last that this node sent
+  Epoch election_ = 0;  // the last that this node started
+  std::optional<core::Instant> asked_for_votes_at_;
+  std::optional<Heartbeat> heartbeat_;  // the last that this node sent
+  core::NodeId leader_;                 // 0: none, or unknown
   CatchUpProgress catch_up_;
   std::deque<core::Write<Protocol>> writing_;
   std::map<std::string, Entry> copies_;

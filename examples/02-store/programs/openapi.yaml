@@ -301,8 +301,11 @@ components:
     NodeId: {type: integer, minimum: 1, maximum: 4294967295}
 
     Cluster:
+      description: |
+        With the built-in core, only leader can be absent. With --core or --mine, the node omits whatever the core's
+        messages have not shown: founded always, and most other fields if the core sends no heartbeats.
       type: object
-      required: [id, role, epoch, founded, hears_majority, keys, members]
+      required: [id, keys, members]
       additionalProperties: false
       properties:
         id: {$ref: "#/components/schemas/NodeId"}
@@ -316,7 +319,7 @@ components:
           type: array
           items:
             type: object
-            required: [id, address, heard, same_copies]
+            required: [id, address]
             additionalProperties: false
             properties:
               id: {$ref: "#/components/schemas/NodeId"}

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <span>
 
 #include "core/overloaded.hpp"
 
@@ -95,7 +96,16 @@ void FrontEnd::step_core(const Input& input, Ready& ready) {
   const std::size_t writes = ready.writes.size();
   const std::size_t messages = ready.messages.size();
   auto earlier_replies = std::exchange(ready.replies, {});
+  const auto timeout = core_.next_timeout();
   core_.step(now_, input, ready);
+  const auto is_followers_reply = [](const core::Send<Protocol>& sent) {
+    return std::holds_alternative<Appended>(sent.message) ||
+           std::holds_alternative<Mismatch>(sent.message);
+  };
+  if (core_.next_timeout() != timeout ||
+      std::ranges::any_of(std::span(ready.messages).subspan(messages), is_followers_reply)) {
+    observer_.on_accepted(input);
+  }
   for (std::size_t i = writes; i < ready.writes.size(); ++i) {
     observer_.on_write(ready.writes[i].records);
   }

@@ -18,6 +18,7 @@ void Observer::on_input(const core::Now& now, const Input& input) {
   if (const auto* start = std::get_if<core::Start<Protocol>>(&input)) {
     on_write(start->recovered.snapshot);
     for (const core::Write<Protocol>& write : start->recovered.log) on_write(write.records);
+    log_event("starts", {"start"});
   } else if (const auto* received = std::get_if<core::Receive<Protocol>>(&input)) {
     on_receive(received->from, received->message);
   }
@@ -29,8 +30,18 @@ void Observer::on_receive(core::NodeId from, const Message& message) {
   if (appended != nullptr && appended->term == term_) {
     match_index_[from] = std::max(match_index_[from], appended->match_index);
   }
-  const auto* request = std::get_if<AppendEntries>(&message);
+  const auto* vote = std::get_if<Voted>(&message);
+  if (vote == nullptr || !vote->granted || vote->term != term_) return;
+  votes_.insert(from);
+  // It has won, but only its next message shows whether it has noticed.
+  if (role_ == Role::candidate && 2 * (votes_.size() + 1) > members_.size()) role_.reset();
+}
+
+void Observer::on_accepted(const Input& input) {
+  const auto* received = std::get_if<core::Receive<Protocol>>(&input);
+  const auto* request = received ? std::get_if<AppendEntries>(&received->message) : nullptr;
   if (request == nullptr || !enter(request->term)) return;
+  const core::NodeId from = received->from;
   become(Role::follower, from, "follows node " + std::to_string(from.value), {"follow", from});
   leader_commit_ = std::max(leader_commit_, request->leader_commit);
   Index index = request->prev_log_index;
@@ -63,6 +74,7 @@ void Observer::on_send(const core::Send<Protocol>& sent) {
                  },
                  [&](const Voted& reply) {
                    if (!enter(reply.term)) return;
+                   if (reply.granted && !role_) role_ = Role::follower;
                    log_event((reply.granted ? "votes for node " : "denies its vote to node ") +
                                  std::to_string(sent.to.value),
                              {reply.granted ? "vote" : "vote_denied", sent.to});
@@ -102,7 +114,8 @@ void Observer::put(Index index, const Entry& entry) {
 bool Observer::enter(Term term) {
   if (term <= term_) return term == term_;
   term_ = term;
-  role_ = Role::follower;
+  role_.reset();
+  votes_.clear();
   leader_ = {};
   offered_.clear();
   leader_commit_ = 0;
@@ -126,10 +139,11 @@ void Observer::log_event(const std::string& event, page::EventFacts facts) {
 
 std::string Observer::cluster_json() const {
   net::ObjectText out;
-  out.number("id", self_.value).text("role", name_of(role_)).number("term", term_.value);
+  out.number("id", self_.value);
+  if (role_) out.text("role", name_of(*role_));
+  out.number("term", term_.value);
   if (leader_ != core::NodeId{}) out.number("leader", leader_.value);
   return out.number("commit_index", commit_index_)
-      .number("last_applied", commit_index_)
       .number("last_log_index", log_.empty() ? snapshot_index_ : log_.rbegin()->first)
       .json("members", members_json({members_, {}, {}}))
       .take();

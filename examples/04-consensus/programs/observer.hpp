@@ -4,6 +4,8 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -16,8 +18,10 @@ class Observer {
  public:
   explicit Observer(const Config& config) : self_(config.self), members_(config.members) {}
 
-  /// Call on_input() before each step of the core, and the other two for the step's output.
+  /// Call on_input() before each step of the core, and the others for the step's output.
   void on_input(const core::Now& now, const Input& input);
+  /// The core reset its timer or replied as a follower. If `input` came from a leader, it follows.
+  void on_accepted(const Input& input);
   void on_write(const std::vector<Record>& records);
   void on_send(const core::Send<Protocol>& sent);
 
@@ -43,7 +47,7 @@ class Observer {
   core::Now now_;
 
   Term term_;
-  Role role_ = Role::follower;
+  std::optional<Role> role_;  // empty until the core shows its role in this term
   core::NodeId leader_;
   Index commit_index_ = 0;
   Index snapshot_index_ = 0;
@@ -52,6 +56,7 @@ class Observer {
   // Reset in every term.
   std::map<Index, Entry> offered_;  // received from the leader, not acknowledged yet
   Index leader_commit_ = 0;
+  std::set<core::NodeId> votes_;  // from other nodes
   std::map<core::NodeId, Index> match_index_;
 
   std::map<core::NodeId, core::Instant> last_received_;

@@ -486,8 +486,12 @@ components:
             role: {const: none}
 
     Cluster:
+      description: |
+        With --core or --mine, the fields are derived from the core's messages and disk writes. Then last_applied is
+        absent, role is absent until the core has shown it in this term, and a follower's commit_index is the highest
+        entry that it has acknowledged and that the leader has announced as committed.
       type: object
-      required: [id, role, term, commit_index, last_applied, last_log_index, members]
+      required: [id, term, commit_index, last_log_index, members]
       additionalProperties: false
       properties:
         id: {$ref: "#/components/schemas/NodeId"}

@@ -80,7 +80,8 @@ struct RealNodes : torture::Defaults<System> {
   }
 
   static std::optional<torture::Replicas> replicas(const Options& options) {
-    torture::Replicas replicas{"/cluster", {"last_applied", "last_log_index"}, {}, "same-state"};
+    torture::Replicas replicas{
+        "/cluster", {"commit_index", "last_applied", "last_log_index"}, {}, "same-state"};
     for (std::uint32_t key = 0; key < options.keys; ++key) {
       replicas.reads.push_back("/kv/" + key_name(key) + "?consistency=stale");
     }

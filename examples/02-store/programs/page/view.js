@@ -11,11 +11,11 @@ import { replicaChips, UNKNOWN } from './page/replicas.js';
  *
  * @typedef {object} Cluster
  * @property {number} id
- * @property {Report['role']} role
- * @property {number} epoch
+ * @property {Report['role']} [role]
+ * @property {number} [epoch]
  * @property {number} [leader]
- * @property {boolean} hears_majority
- * @property {{id: number, heard: boolean}[]} members
+ * @property {boolean} [hears_majority]
+ * @property {{id: number, heard?: boolean}[]} members
  *
  * @typedef {{key: string, version: string, deleted: boolean, others: {id: number, version: string}[]}} Copy
  * @typedef {{copies: Copy[], more: boolean}} Copies
@@ -50,8 +50,8 @@ export async function readReport(get, previous) {
     get('copies').then((response) => response.json()),
     get('events').then((response) => response.json()),
   ]);
-  // After a restart, which has new events, the same version may have another value.
-  const isSameRun = previous?.events.some((old) => events.some(({ at_ms }) => at_ms === old.at_ms));
+  // After a restart, which has new events, the same version may have another value. So it may without epochs.
+  const isSameRun = epoch && previous?.events.some((old) => events.some(({ at_ms }) => at_ms === old.at_ms));
   const replicas = await Promise.all(
     copies.slice(0, MAX_KEYS).map((copy) => {
       const { version, value } = (isSameRun && previous?.replicas.get(copy.key)) || {};
@@ -64,12 +64,12 @@ export async function readReport(get, previous) {
     role,
     leader,
     events,
-    term: epoch,
-    note: epoch === 0 && isOwnCore() ? '' : `epoch ${epoch}`, // the reader's core may report none
+    term: epoch ?? 0,
+    note: epoch === undefined ? '' : `epoch ${epoch}`,
     members: members.map((member) => member.id),
     voters: members.map((member) => member.id),
     hasMajority: hears_majority,
-    reaches: new Map(members.map((member) => [member.id, member.heard])),
+    reaches: new Map(members.flatMap(({ id: peer, heard }) => (heard === undefined ? [] : [[peer, heard]]))),
     replicas: new Map(replicas.map((replica) => [replica.key, replica])),
     hasMore: more || copies.length > MAX_KEYS,
   };
@@ -100,8 +100,9 @@ export function replicasOf(nodes) {
   const keys = [...new Set(nodes.flatMap(({ report }) => [...(report?.replicas.keys() ?? [])]))].sort();
   const isPartial = keys.length > MAX_KEYS || nodes.some(({ report }) => report?.hasMore);
   const extent = isPartial ? `the first ${MAX_KEYS} keys` : 'each key';
+  const none = isOwnCore() ? 'No node has reported a key on its disk.' : 'No keys yet. Write one below.';
   return {
-    caption: keys.length > 0 ? `The value and version of ${extent} on each node` : 'No keys yet. Write one below.',
+    caption: keys.length > 0 ? `The value and version of ${extent} on each node` : none,
     columns: nodes.map(({ title }) => title),
     rows: keys.slice(0, MAX_KEYS).map((key) => ({ title: key, cells: cellsOf(nodes, key) })),
   };

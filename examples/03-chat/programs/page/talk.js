@@ -19,14 +19,16 @@ const REASONS = {
 };
 
 const explain = (reason) => REASONS[reason] ?? reason.replaceAll('_', ' ');
+const undelivered = (number) => `Your server acknowledged your message as number ${number}, but has not delivered it.`;
 export const bytesOf = (text) => new TextEncoder().encode(text).length;
 
 /**
- * A pending message gets `seen` and `log` when it is first sent.
- * @typedef {{id: string, text: string, seen?: number, log?: number}} Pending
- * `last` is the last message received, and `known` the room's last when it was joined.
+ * A pending message gets `seen` and `log` when it is first sent, and `number` when the server acknowledges it.
+ * @typedef {{id: string, text: string, seen?: number, log?: number, number?: number}} Pending
+ * `last` is the last message received, and `known` the room's last when it was joined. `delay` describes a
+ * request that is taking long.
  * @typedef {{name: string, log?: number, last: number, known: number, isJoined: boolean, pending: Pending[],
- *   isBack?: boolean, isSlow?: boolean, timer?: number}} Room
+ *   isBack?: boolean, delay?: string, timer?: number}} Room
  */
 
 export class Talk {
@@ -56,7 +58,7 @@ export class Talk {
         }
       },
       received: (event) => this.#receive(event),
-      cause: (text) => page.cause(text || ([...this.rooms.values()].some(({ isSlow }) => isSlow) ? NO_RESPONSE : '')),
+      cause: (text) => page.cause(text || ([...this.rooms.values()].find(({ delay }) => delay)?.delay ?? '')),
     });
   }
 
@@ -127,6 +129,7 @@ export class Talk {
       Object.assign(first, { log: room.log, seen: first.seen === undefined ? newest : 0 });
       this.#page.save(); // before sending, so that a retry after a reload is recognized
     }
+    first.number = undefined;
     this.#request(room, { type: 'say', id: first.id, seen: first.seen, text: first.text });
   }
 
@@ -134,7 +137,8 @@ export class Talk {
     if (!this.#connection.isOpen) return;
     this.#connection.send({ ...command, room: room.name });
     this.#after(room, SLOW_MS, () => {
-      room.isSlow = true;
+      const number = command.type === 'say' && room.pending[0]?.number;
+      room.delay = number ? undelivered(number) : NO_RESPONSE;
       this.#connection.checkReadiness();
       this.#after(room, REQUEST_TIMEOUT_MS - SLOW_MS, () => this.#connection.reconnect());
     });
@@ -153,7 +157,7 @@ export class Talk {
     this.#page.settled(room, message, failure);
     this.#page.save();
     if (index > 0) return; // a duplicated tab has sent it
-    room.isSlow = false;
+    room.delay = '';
     clearTimeout(room.timer);
     this.#sendFirst(room);
   }
@@ -178,7 +182,7 @@ export class Talk {
         this.#page.reset(room);
         for (const message of room.pending) message.log = undefined;
       }
-      Object.assign(room, { log, last: first - 1, known: last, isJoined: true, isSlow: false, isBack });
+      Object.assign(room, { log, last: first - 1, known: last, isJoined: true, delay: '', isBack });
       this.#page.joined(room, first);
       clearTimeout(room.timer);
       this.checkReadiness(); // a successful join does not show that the broker is back
@@ -197,7 +201,10 @@ export class Talk {
     },
 
     // The message itself follows, unless it is older than what this connection receives.
-    said: (room, { id, number }) => number <= room.last && this.#settle(room, id),
+    said: (room, { id, number }) => {
+      if (number <= room.last) this.#settle(room, id);
+      else if (room.pending[0]?.id === id) room.pending[0].number = number;
+    },
 
     refused: (room, { id, reason }) => {
       if (!room.isJoined) return this.#onJoinRejected(room, reason);

@@ -8,7 +8,7 @@ import { logTable } from './page/replicas.js';
  *
  * @typedef {object} Cluster
  * @property {number} id
- * @property {Report['role']} role
+ * @property {Report['role']} [role]
  * @property {number} term
  * @property {number} [leader]
  * @property {number} commit_index

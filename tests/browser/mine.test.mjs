@@ -144,6 +144,7 @@ if (isChosen('store')) {
     await banner(page, /store-1 is not responding/);
     await banner(page, /endless loop appears there after 30 s.*this page sends reads/);
     await page.locator('.lab-chip', { hasText: /….*1\.1/ }).waitFor();
+    assert.match(await page.locator('#result').innerText(), /Sent to store-1/);
     await shot(page, 'mine-crashing-read');
   });
 

@@ -55,11 +55,12 @@ class Explanations(unittest.TestCase):
 
     def test_of_many_outputs_the_followed_ones_come_first_and_the_others_are_counted(self) -> None:
         text = " ".join(self.explain_store("Impatient talkative").split())
-        self.assertRegex(text, r"got order\{order=7\} [^;]*; sent hold to Item store; replied order_ok[^(]*"
+        self.assertRegex(text, r"got order\{order=7\} [^;]*; sent hold to Item store; sent advert[^(]*"
                                r"\(and \d+ other messages or saves\)")
 
     def test_a_fault_that_was_cut_short_has_its_real_length(self) -> None:
-        text = self.explain_store("Store", (695, "partition{left=[1] for=9s}"))
+        core = f"{ROOT}/tests/workloads/protocols/holds.py Store"
+        text = self.explain(core, [*ORDERS, (695, "partition{left=[1] for=9s}")])
         self.assertIn("from the other nodes for 2305 ms", " ".join(text.split()))
 
     def test_saves_show_what_changed(self) -> None:

@@ -101,6 +101,9 @@ class Outbox(Attacked, unittest.TestCase):
         trial = self.new_trial()
         shop = Shop(trial)
         shop.kafka.configure(shop.topic, "cleanup.policy", "compact")
+        check_now = shop.recipe["is_supported"].__wrapped__
+        with self.assertLogs():
+            trial.eventually(lambda: not check_now(shop.kafka.admin, shop.topic), "Kafka did not apply the setting")
         shop.add("pat", 1)
         with shop.kafka.paused():
             shop.relay()

@@ -22,7 +22,7 @@ EDITS = {
     ("replicate", "c++"): [("Config config_;", "const Config& config_;")],
     ("relay", "python"): [
         ("from dataclasses import", "from collections import OrderedDict\nfrom dataclasses import"),
-        ("set[int], set[int]()", "OrderedDict[int, int], OrderedDict()"),
+        ('"outbox", set[int], set[int]()', '"outbox", OrderedDict[int, int], OrderedDict()'),
         ("self.outbox.add(len(self.orders))", "self.outbox[len(self.orders)] = request.photo"),
         ("self.outbox.discard(message.order)", "self.outbox.pop(message.order, None)"),
     ],
@@ -33,7 +33,7 @@ def restyled(text, language, name):
     """Returns the text, and whether it has the class."""
     if language == "c++":
         text = re.sub(r"(?m)^(?=namespace |struct |class |using )", USING_STD, text, count=1)
-        return re.subn(rf"(?m)^class {name}\b.*{{\n", rf"\g<0>{IMMOVABLE}", text)
+        return re.subn(rf"(?m)^(class|struct) {name}\b.*{{\n", rf"\g<0>{IMMOVABLE}", text)
     if language == "python":
         return re.subn(rf"(?m)^class {name}\b.*:\n", rf"\g<0>{PRIVATE_NAMES}", text)
     return re.subn(rf"(?m)^(export )?class {name}\b", rf"{TYPES_IN_A_NAMESPACE}enum Kind {{ One }}\n\g<0>", text)

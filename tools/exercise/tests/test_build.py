@@ -75,7 +75,7 @@ class Words(TestCase):
         self.assertEqual(build.first_error(words),
                          "queue.cpp:(.text+0x1): undefined reference to `f()'")
         words = "ld: cannot open link.d: Permission denied\ncollect2: error: ld returned 1 exit status\n"
-        self.assertEqual(first_error(words), "ld: cannot open link.d: Permission denied")
+        self.assertEqual(build.first_error(words), "ld: cannot open link.d: Permission denied")
 
     def test_without_an_error_the_end_is_shown(self):
         words = "".join(f"line {number}\n" for number in range(30))

@@ -39,7 +39,7 @@ lab_install_programs(examples "^[^-]+$")  # not the simulator of each stage: web
 lab_install_programs(web/modules .)
 lab_install_programs(exercises "^exercise_")
 
-# Only the C library comes from the reader's system. Its libstdc++ may be older than the compiler that built the package.
+# Only the C library comes from the reader's system. Its libstdc++ may be older than the package's compiler.
 install(RUNTIME_DEPENDENCY_SET libraries DESTINATION ${packaged_build}/runtime
   PRE_EXCLUDE_REGEXES "^ld-linux" "^lib(c|m|dl|rt|pthread)\\.so")
 

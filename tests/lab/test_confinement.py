@@ -172,7 +172,8 @@ class Confinement(test_grade.Grading):
         writes = test_grade.RIGHT + ('open("libseccomp.so.2", "w").write("only a marker")\n'
                                      'open(__file__, "a").write("# changed")\n')
         self.hand_in("ann", {"ballots.py": writes})
-        self.hand_in("bob", {"ballots.py": test_grade.RIGHT + 'import os\nassert not os.path.exists("libseccomp.so.2")'})
+        looks = test_grade.RIGHT + 'import os\nassert not os.path.exists("libseccomp.so.2")'
+        self.hand_in("bob", {"ballots.py": looks})
         rows = self.grade(NAME, "--seeds", "3", env=os.environ | {"LD_LIBRARY_PATH": "/usr/local/lib:"})
         self.assertEqual([row["result"] for row in rows], ["passed"] * 2)
         self.assertEqual((self.out / f"reports/ann/{NAME}/ballots.py").read_text(), writes)

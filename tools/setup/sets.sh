@@ -108,7 +108,7 @@ sets_of() {
       case ${1:-} in
         check) echo build exercise ;;
         debug) if names_cpp_answer "${@:2}"; then echo build exercise gdb; else echo build exercise; fi ;;
-        grade) case " $* " in *' --unconfined '*) echo build exercise book ;; *) echo build exercise book grade ;; esac ;;
+        grade) case " $* " in *' --unconfined '*) ;; *) echo grade ;; esac && echo build exercise book ;;
         prove) echo build exercise book ;;
         *) echo exercise ;;
       esac

@@ -26,9 +26,7 @@ std::string time_text(core::Instant at) {
   return time;
 }
 
-bool fits_in(std::size_t rows, const std::string& text) {
-  return rows_of(text).size() <= rows;
-}
+bool fits_in(std::size_t rows, const std::string& text) { return rows_of(text).size() <= rows; }
 
 /// How much of a message is shown.
 struct Detail {

@@ -109,7 +109,7 @@ std::string pattern_in(const Trace& trace, const Names& names) {
   if (trace.run.violations.front().promise == workload::message_budget.name) {
     return endless_message(trace, names);
   }
-  // Elsewhere, a timer that is always set again is usually meant to be, such as an election timeout.
+  // Elsewhere, a timer that is always set again is usually intended, as an election timeout is.
   return trace.run.history.deadline ? starved_timer(trace, names) : "";
 }
 

@@ -396,7 +396,7 @@ class Listener final : public Recorder {
   std::map<std::string, Node> nodes_;
   Losses losses_;
   std::map<std::size_t, sim::Action> timed_faults_;  // by step, except pauses inside a handler
-  std::set<RequestKey> awaited_;  // the requests whose clients are still waiting
+  std::set<RequestKey> awaited_;                     // the requests whose clients are still waiting
   std::map<std::pair<std::uint32_t, core::RequestId>, Call> calls_;            // by client
   std::map<std::pair<std::uint32_t, std::uint64_t>, std::uint32_t> attempts_;  // by client and ID
 };

@@ -436,8 +436,8 @@ def _resolved(hint: Any) -> tuple[Any, tuple[Any, ...]]:
         return origin, parts if origin is tuple and parts else (parts[0] if parts else Any, ...)
     if issubclass(origin, (str, int, float, enum.Enum, types.NoneType)):
         return origin, ()
-    records = [kind for namesakes in _types.values() for kind in namesakes]
-    if any(issubclass(kind, origin) for kind in (*_SCALARS, *_CONTAINERS.values(), *records)):
+    known: list[Any] = [*_SCALARS, *_CONTAINERS.values(), *(kind for kinds in _types.values() for kind in kinds)]
+    if any(issubclass(kind, origin) for kind in known):
         return Any, ()  # an abstract type such as Sequence, or a base class of dataclasses
     raise TypeError(f"the type {origin.__name__} cannot be restored; use a dataclass, a list, a tuple, a set or a dict")
 
@@ -463,7 +463,7 @@ def _decoder(hint: Any) -> Callable[[Any], Any]:
         return _decode
     if origin is typing.Optional:
         return lambda value: None if value is None else _decoder(parts[0])(value)
-    if dataclasses.is_dataclass(origin):
+    if hasattr(origin, "__dataclass_fields__"):
         tag = _tag(origin)
         return lambda value: _instance(origin, value) if _type_of(value) == tag else _decode(value)
     return lambda value: _built(origin, parts, value["value"] if type(value) is dict and _LABEL in value else value)

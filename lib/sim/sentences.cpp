@@ -69,7 +69,9 @@ struct Wording {
   }
   static Words of(const Loss& a) { return network("dropped", a); }
   static Words of(const Duplicate& a) { return network("duplicated", a); }
-  static Words of(const Reorder& a) { return network("delayed", a, " by up to " + length(a.delay)); }
+  static Words of(const Reorder& a) {
+    return network("delayed", a, " by up to " + length(a.delay));
+  }
   static Words of(const Partition& a) {
     return "a partition separated " + node_list(a.left) + " from the other nodes" +
            lasting(a.lasts);

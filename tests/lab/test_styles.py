@@ -55,11 +55,11 @@ class Styles(AnswerTest):
                 commands.write_files(files, self.mine / name)
                 self.run_tool("check", name, "--seeds", "6", *(["--step", str(step)] if step else []), status=0)
 
-    def test_cpp(self):
+    def test_cpp_may_use_namespace_std_and_immovable_members(self):
         self.check_in("c++")
 
-    def test_python(self):
+    def test_python_may_use_any_private_name_and_an_ordered_dict(self):
         self.check_in("python")
 
-    def test_typescript(self):
+    def test_typescript_may_use_enums_and_namespaces_of_types(self):
         self.check_in("typescript")

@@ -116,7 +116,7 @@ class Runtimes(unittest.TestCase):
         kinds = ", ".join(f"({kind}, {value})" for kind, value in cases)
         before = f"{TYPES}\nCASES = [{kinds}]\nAll = make_dataclass('All', [(f'f{{at}}', kind) for at, (kind, _) in " \
                  "enumerate(CASES)])\n" \
-                 "def same(a, b): return a == b and repr(a).split('defaultdict(')[0] == repr(b).split('defaultdict(')[0]"
+                 "def same(a, b): return a == b and repr(a).split('defaultdict')[0] == repr(b).split('defaultdict')[0]"
         save = "[self.save(str(at), value) for at, (_, value) in enumerate(CASES)]; " \
                "self.send('n2', All(*(value for _, value in CASES)))"
         load = "[self.load(str(at), kind, 0) for at, (kind, _) in enumerate(CASES)]"

@@ -13,7 +13,7 @@ exports.rejectNamespaces = (source, compile) => {
   const blocks = source.replace(NAMESPACE, "labNamespace:");
   if (blocks === source) return;
   const lineBreaks = (/** @type {string} */ text) => text.replace(/[^\n]/g, "");
-  let code = compile(blocks).replace(/\/\/.*|\/\*[^]*?\*\//g, lineBreaks);
+  let code = compile(blocks).replace(/\/\/.*|\/\*[\s\S]*?\*\//g, lineBreaks);
   while (EMPTY_BLOCK.test(code)) code = code.replace(EMPTY_BLOCK, lineBreaks);
   const at = code.indexOf("labNamespace:");
   if (at < 0) return;

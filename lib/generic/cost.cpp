@@ -50,6 +50,11 @@ std::expected<sim::Plan, std::string> measured_plan(const workload::Workload& wo
     const auto* ask = std::get_if<sim::Ask>(&line.action);
     return ask ? !ask->work.starts_with('{') : !std::holds_alternative<sim::Heal>(line.action);
   });
+  // Where a majority is enough, the heal would cut off the other nodes.
+  sim::Heal heal;
+  const std::uint32_t nodes = settings_of(workload, given)->number("nodes");
+  for (std::uint32_t node = 1; node <= nodes; ++node) heal.nodes.push_back({node});
+  plan->lines.back().action = heal;
   return plan;
 }
 

@@ -88,7 +88,7 @@ class Queue {
 
   Config config_;
   core::Prng prng_;
-  std::uint64_t incarnation_ = 0;  // counts the starts of the broker
+  std::uint64_t incarnation_ = 0;  // different at each start of the broker
   std::map<TaskId, Task> tasks_;   // the oldest first
   TaskId next_task_{1};
   std::uint64_t next_lease_ = 1;

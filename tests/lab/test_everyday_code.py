@@ -63,7 +63,9 @@ class EverydayCode(AnswerTest):
 
     def test_a_missing_field_fails_by_name_after_the_ignored_fields(self):
         self.answer("hand-out", "typescript", ("task: id,", "id,"))
-        self.assertRegex(self.check("hand-out", 1), r"(?s)ignored.*id\sin\sLeasedTask.*\.task: this field is missing")
+        report = self.check("hand-out", 1)
+        self.assertRegex(report, r"(?s)ignored.*id\sin\sLeasedTask.*\.task is undefined.* at queue\.ts:\d+")
+        self.assertNotIn("queue_support", report)
 
     def test_a_raft_that_copies_its_entries_passes(self):
         for language, old, new in [("typescript", "push(entry)", "push(structuredClone(entry))"),

@@ -115,9 +115,11 @@ TEST(RaftScenarios, Figure7AnyFollowersLogBecomesTheLeaders) {
 
 /// (a) to (c).
 Stage play_figure_8(Story& story) {
-  Cluster cluster(5, entry_by_entry());
-  for (std::uint32_t id = 1; id <= 5; ++id) cluster.start_with(id, disk_with(1, {1}));
-  Stage stage(story, std::move(cluster), 5);
+  Stage stage = story.unrecorded([&] {
+    Cluster cluster(5, entry_by_entry());
+    for (std::uint32_t id = 1; id <= 5; ++id) cluster.start_with(id, disk_with(1, {1}));
+    return Stage(story, std::move(cluster), 5);
+  });
   stage.chapter("(a) S1 leads in term 2, and replicates entry 2 to S2.");
   stage.time_out(1);
   stage.hear({2, 3, 4, 5}, {1});
@@ -220,7 +222,7 @@ void play_figure_8e(Stage stage) {
 TEST(RaftScenarios, Figure8NothingOfAnOlderTermIsCommittedByCounting) {
   Story story(servers(5));
   play_figure_8d(play_figure_8(story));
-  play_figure_8e(story.replay(play_figure_8));
+  play_figure_8e(story.unrecorded([&] { return play_figure_8(story); }));
   expect_as_told("figure-8.txt", story);
 }
 
@@ -380,8 +382,7 @@ void drop_the_change(Stage stage) {
 }
 
 Stage begin_the_change(Story& story) {
-  Cluster cluster(5, 3, as_in_the_paper());
-  Stage stage(story, std::move(cluster), 5);
+  Stage stage = story.unrecorded([&] { return Stage(story, Cluster(5, 3, as_in_the_paper()), 5); });
   stage.chapter("S1 leads S1, S2 and S3, and is asked to add two. Its entry 2 begins the change.");
   stage.time_out(1);
   stage.hear_all();
@@ -396,7 +397,7 @@ Stage begin_the_change(Story& story) {
 TEST(RaftScenarios, AChangeOfTheMembersIsCompletedOrDroppedWhenItsLeaderDies) {
   Story story(servers(5));
   complete_the_change(begin_the_change(story));
-  drop_the_change(story.replay(begin_the_change));
+  drop_the_change(story.unrecorded([&] { return begin_the_change(story); }));
   expect_as_told("members-and-a-dead-leader.txt", story);
 }
 

@@ -209,13 +209,12 @@ class Story {
   void act(const std::string& line) { text_ += line + "\n"; }
   /// What follows from it.
   void follow(const std::string& line) { text_ += "  |  " + with_names(line) + "\n"; }
-  /// Plays a beginning that has been told already, so that a second ending can follow it.
-  template <class Beginning>
-  auto replay(Beginning begin) {
-    const std::string told = text_;
-    auto stage = begin(*this);
-    text_ = told;
-    return stage;
+  /// Leaves out what `play` does: a setup, or a beginning that is repeated for a second ending.
+  auto unrecorded(const auto& play) {
+    const std::string before = text_;
+    auto result = play();
+    text_ = before;
+    return result;
   }
 
   std::string name(std::uint32_t id) const { return names_.at(id - 1); }

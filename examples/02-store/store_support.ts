@@ -276,12 +276,11 @@ function toWire(value: unknown, name = ""): unknown {
   if (Array.isArray(value)) return value.map((item) => toWire(item, name));
   if (typeof value !== "object" || value === null) return isLong(name) ? String(value) : value;
   const kind = name || (value as Message).type; // only the outermost object has a type
+  const isDeclared = (key: string) => FIELDS[kind]?.[key] || (!name && key === "type");
+  for (const key in value) if (!isDeclared(key)) reportIgnored(kind, key);
   checkFields(value, kind);
   const wire: Record<string, unknown> = {};
-  for (const [key, field] of Object.entries(value)) {
-    if (!FIELDS[kind][key] && (name || key !== "type")) reportIgnored(kind, key);
-    else wire[key] = toWire(field, key);
-  }
+  for (const [key, field] of Object.entries(value)) if (isDeclared(key)) wire[key] = toWire(field, key);
   return wire;
 }
 

@@ -284,12 +284,12 @@ function checkFields(item: object, kind: string): void {
 }
 
 function declared<Item extends object>(item: Item, kind: string): Item {
-  checkFields(item, kind);
   const kept = {} as Item;
   for (const field in item) {
-    if (!FIELDS[kind][field]) reportIgnored(kind, field);
+    if (!FIELDS[kind]?.[field]) reportIgnored(kind, field);
     else kept[field] = item[field];
   }
+  checkFields(item, kind);
   // The core may change its list before the step ends.
   return "people" in kept && Array.isArray(kept.people) ? { ...kept, people: [...kept.people] } : kept;
 }

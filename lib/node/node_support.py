@@ -581,7 +581,7 @@ class _Runtime:
 
     def act(self, *action: object) -> str:
         if len(self.actions) >= self.input["allowance"]:
-            raise RuntimeError("a storm: too many messages, saves and timers within one second")
+            raise RuntimeError("a storm: too many messages, saves and timers in one second; do retries multiply?")
         text = _encode(action) if action[0] == "reply" else _encode_restorable(action)
         if len(text) > _MAX_VALUE_BYTES:
             raise ValueError(f"this value has {len(text)} bytes; the limit is 256 KiB")

@@ -361,7 +361,7 @@ function displayable(view: unknown, node: Node): unknown {
 function act(...action: unknown[]): string {
   if (!actions) throw new Error(`this ran after its handler had returned: ${SYNCHRONOUS}`);
   if (actions.length >= input.allowance) {
-    throw new Error("a storm: too many messages, saves and timers within one second");
+    throw new Error("a storm: too many messages, saves and timers in one second; do retries multiply?");
   }
   const text = JSON.stringify(action, action[0] === "save" ? restorable : plain);
   if (text.length > MAX_VALUE_BYTES) throw new RangeError(`this value has ${text.length} bytes; the limit is 256 KiB`);

@@ -84,7 +84,7 @@ void Node::on_timer(const std::string& name) {
 void Node::act(LabPlace place, std::string_view kind, const auto&... arguments) {
   if (input_.is_null()) fail("a constructor cannot do this; do it in on_start()", place);
   if (--allowance_ < 0) {
-    fail("a storm: too many messages, saves and timers within one second", place);
+    fail("a storm: too many messages, saves and timers in one second; do retries multiply?", place);
   }
   if (!error_.empty()) return;
   const Json action = to_serialized_json(std::forward_as_tuple(std::string(kind), arguments...));

@@ -504,7 +504,7 @@ sim::Account TaskStory::explanation(const sim::Finding& finding) const {
   sim::Report report;
   report.names["n1"] = "Broker";
   std::ranges::transform(told, std::back_inserter(report.events), moment_of);
-  report.subject = "The leases on " + queue::name_of(task_);
+  report.subject = "Each worker's latest lease on " + queue::name_of(task_);
   for (const auto& [actor, state] : states_) report.state.push_back({actor, {state}});
   report.mark(finding.evidence, now_, last_turn_);
   // The page draws a photo wherever it is named.

@@ -261,10 +261,9 @@ Action cut_short(Action action, core::Duration limit) {
 }
 
 Line as_run(Line line, const std::vector<Line>& lines) {
-  const auto heal = std::find_if(lines.rbegin(), lines.rend(), [](const Line& one) {
-    return std::holds_alternative<Heal>(one.action);
-  });
-  if (heal != lines.rend()) line.action = cut_short(std::move(line.action), heal->at - line.at);
+  const auto heal = std::ranges::find_if(
+      lines, [](const Line& one) { return std::holds_alternative<Heal>(one.action); });
+  if (heal != lines.end()) line.action = cut_short(std::move(line.action), heal->at - line.at);
   return line;
 }
 

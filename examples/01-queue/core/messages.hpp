@@ -24,7 +24,7 @@ namespace queue {
 using TaskId = core::Id<struct TaskTag, std::uint64_t>;  // unique in one broker; 0 names no task
 
 /// Proves that its holder was given a task, and which time: whoever held the task before has
-/// another token. No token is ever given twice, for `incarnation` counts the starts of the broker.
+/// another token. No token is ever given twice, because `incarnation` differs at each start.
 struct LeaseToken {
   std::uint64_t incarnation = 0;
   std::uint64_t number = 0;  // 1, 2, 3, ... within the incarnation

@@ -83,7 +83,7 @@ void PartialQueue::step(const core::Now& now, const core::Input<Protocol>& input
 std::optional<std::string> AnyApi::refuses(const core::Recovered<Protocol>& recovered) const {
   if ((recovered.snapshot.empty() && recovered.log.empty()) || !lacks_log(config_)) return {};
   return "the data folder holds tasks, but this core has no log and would ignore them. No tasks "
-         "were changed. Choose another --data-dir, or delete the tasks with ./lab up --fresh";
+         "were changed. Choose another --data-dir, or add --fresh to your ./lab up command";
 }
 
 AnyApi::Question AnyApi::asked(const Command& command) const {

@@ -111,7 +111,9 @@ TEST_F(Step1, ALeaderKeepsSendingHeartbeats) {
   elect();
   for (const std::uint32_t peer : {2U, 3U, 4U, 5U}) {
     REQUIRE(next_heartbeat(peer).term == Term{1},
-            "A leader must send AppendEntries to every peer, every heartbeat_ms.");
+            "A leader must send AppendEntries to every peer, every heartbeat_ms.\nNode " +
+                std::to_string(peer) + " got none of term 1 in the last " +
+                std::to_string(heartbeat_ms) + " ms.");
   }
 }
 

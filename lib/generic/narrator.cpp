@@ -330,7 +330,7 @@ sim::Account narrate(const Subject& subject, const sim::Plan& plan) {
   const std::size_t views = std::min(trace->views.size(), max_views);
   const Names names(trace->roles, trace->has_first_names);
   const std::string pattern = pattern_in(*trace, names);
-  const std::size_t reserved = wrapped + views + (pattern.empty() ? 0 : 1);
+  const std::size_t reserved = wrapped + views + (pattern.empty() ? 0 : rows_of(pattern).size());
   const std::vector<Cause> chosen =
       choose(*trace, sim::max_explanation_lines - rows_around - reserved);
   const std::vector<Sentence> sentences = Wording(*trace, chosen).sentences();

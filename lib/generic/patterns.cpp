@@ -3,7 +3,10 @@
 #include <algorithm>
 #include <chrono>
 #include <map>
+#include <ranges>
 #include <set>
+
+#include "generic/report.hpp"
 
 namespace generic {
 namespace {
@@ -74,6 +77,22 @@ std::string starved_timer(const Trace& trace, const Names& names) {
                          std::to_string(worst.count - 1) + " times without letting it fire");
 }
 
+/// What became of the last of these messages that arrived, which is usually why they go on.
+std::string last_response(const Trace& trace, const Names& names, const Series& messages) {
+  for (const Step& step : trace.steps | std::views::reverse) {
+    const bool is_delivery = step.kind == Step::Kind::message && step.from == messages.node;
+    if (!is_delivery || step.body.type() != messages.name) continue;
+    const std::string start =
+        ". " + names.of(step.node) + " last got " + for_display(step.body).brief();
+    for (const Json& action : step.actions) {
+      if (action.at(0) != "send" || action.at(1) != Json(step.from)) continue;
+      return start + ", and responded " + for_display(body_of(action)).brief();
+    }
+    return start + ", and sent nothing back in that step";
+  }
+  return "";
+}
+
 /// The most frequent message after the last request, if most messages came after that request.
 std::string endless_message(const Trace& trace, const Names& names) {
   core::Instant last_request;
@@ -100,7 +119,8 @@ std::string endless_message(const Trace& trace, const Names& names) {
   return sentence_of(most, names,
                      "sent " + most.name + " " + std::to_string(most.count) +
                          " more times in the " + std::to_string(seconds.count()) +
-                         " s after the last request");
+                         " s after the last request") +
+         last_response(trace, names, most);
 }
 
 }  // namespace

@@ -174,6 +174,10 @@ sim::Report report_of(const Trace& trace, const std::vector<Sentence>& sentences
                .observed = report.cause ? "" : "the run up to here breaks the promise"},
               at);
   report.subject = "The nodes' last views";
+  if (trace.views.size() > max_views) {
+    report.subject +=
+        " (" + std::to_string(max_views) + " of " + std::to_string(trace.views.size()) + ")";
+  }
   for (std::size_t i = 1; i <= trace.roles.size() && report.state.size() < max_views; ++i) {
     const auto view = trace.views.find(node_name(i));
     if (view != trace.views.end())

@@ -70,6 +70,12 @@ class Habits(AnswerTest):
                 self.assertRegex(report, rf"(endless loop|did not respond).*\n  at {self.line_of(file, 'spin')}")
                 self.assertLess(len(report.splitlines()), 40)
 
+    def test_an_endless_exchange_shows_its_messages_and_the_other_tests_still_run(self):
+        self.answer("old-answer", "python", ("Repair(number, newest)", "Repair(number, self.replica_of(newest.key))"))
+        report = self.check("old-answer", 1)
+        self.assertRegex(report, r"(?s)endless exchange of Has and Repair.*node \d to node \d: repair [^\n]*3\.1")
+        self.assertNotIn("ran out of time", report)
+
     def test_an_answer_that_sleeps_ends_with_its_line(self):
         for language, sleep, imports in [
             ("python", "        time.sleep(3600)\n", ("from queue_", "import time\nfrom queue_")),

@@ -272,7 +272,7 @@ class Broker : public exercise::Narrator {
       for (Result& result : bench_.persist()) results.push_back(std::move(result));
       const Leased* leased = results.empty() ? nullptr : std::get_if<Leased>(&results.front());
       if (leased == nullptr || leased->tasks.empty() || leased->tasks[0].task != task) continue;
-      return "The task came back only about " + std::to_string(ms) + " ms later.";
+      return "The task came back about " + std::to_string(ms) + " ms after this request.";
     }
     return "The task did not come back in the next 30 s either.";
   }

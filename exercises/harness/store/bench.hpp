@@ -283,13 +283,21 @@ class Bench : public exercise::Fixture {
     if (!save.label.empty()) exercise::tell({{}, "", sim::Moment::Kind::note, {save}});
   }
 
+  /// The messages of one type.
+  struct Traffic {
+    std::size_t count = 0;
+    Letter last;
+  };
+
   void settle() {
-    std::map<std::string_view, std::size_t> counts;  // by type
+    std::map<std::string_view, Traffic> by_type;
     std::size_t total = 0;
-    while (!is_endless_ && (sync_disks() || !letters_.empty())) {
+    for (std::size_t round = 0; !is_endless_ && (sync_disks() || !letters_.empty()); ++round) {
+      if (round > 2 * max_exchanged) return fail_as_endless_writes();
       for (const Letter& letter : std::exchange(letters_, {})) {
-        if (total++ == max_exchanged) return fail_as_endless(counts);
-        ++counts[wire::name_of(letter.message)];
+        if (total++ == max_exchanged) return fail_as_endless(by_type);
+        Traffic& traffic = by_type[wire::name_of(letter.message)];
+        traffic = {traffic.count + 1, letter};
         deliver(letter);
         if (is_duplicating_) deliver(letter);
       }
@@ -297,19 +305,34 @@ class Bench : public exercise::Fixture {
   }
 
   /// Names the types that make up the exchange, and not those that merely began it.
-  void fail_as_endless(const std::map<std::string_view, std::size_t>& counts) {
+  void fail_as_endless(const std::map<std::string_view, Traffic>& by_type) {
     is_endless_ = true;
     std::string types;
-    for (const auto& [type, count] : counts) {
-      if (count < max_exchanged / 20) continue;
+    std::string examples;
+    for (const auto& [type, traffic] : by_type) {
+      if (traffic.count < max_exchanged / 20) continue;
       types += types.empty() ? "" : " and ";
       types += static_cast<char>(std::toupper(type.front())) + std::string(type.substr(1));
+      const std::string label = arrow_label(traffic.last.message);
+      examples += "\n  " + name_of(traffic.last.from.value) + " to " +
+                  name_of(traffic.last.to.value) + ": " +
+                  (label.empty() ? std::string(type) : label);
     }
     exercise::expect(false, "the nodes stop sending once they have nothing new to tell each other",
                      "an endless exchange of " + types + " messages",
                      "The test stopped it after " + std::to_string(max_exchanged) +
-                         " messages, during which no time passed. Each of your handlers returns, "
-                         "but a message leads to another one even if its receiver needs nothing.");
+                         " messages, during which no time passed. Either a node sends what its "
+                         "receiver does not need, or a message never gives its receiver what it "
+                         "lacks. The last message of each type was:" +
+                         examples);
+  }
+
+  /// A node's messages to itself never reach the network, so only its writes show such a cycle.
+  void fail_as_endless_writes() {
+    is_endless_ = true;
+    exercise::expect(false, "the nodes stop writing once their disks have everything",
+                     "an endless series of disk writes",
+                     "Each completed write led to another one, and no time passed.");
   }
 
   /// Returns whether any write became durable.

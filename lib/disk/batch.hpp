@@ -29,6 +29,8 @@
 namespace disk {
 
 inline constexpr std::uint64_t batch_header_bytes = 36;
+/// Of one write, so that its length fits the header, and reading it does not take all the memory.
+inline constexpr std::uint64_t max_payload_bytes = 64 << 20;
 
 /// Goes into the checksum of everything that stands in a file, so that bytes from another folder,
 /// file or place never pass for what should be here.

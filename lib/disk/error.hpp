@@ -20,7 +20,7 @@ enum class ErrorKind : std::uint8_t {
   other_version,  // the folder was written in another format
   other_system,   // the folder belongs to another system
   damaged,        // what was durable is not there any more; `file`, `offset`, `seq` say where
-  too_large,      // a write that no segment can hold
+  too_large,      // a write of more than 64 MiB
   stopped,        // an earlier call failed, and this store does nothing any more
 };
 

@@ -22,6 +22,11 @@ using core::WriteKind;
 
 constexpr std::uint64_t write_bytes = 700;
 
+/// Some of a script's writes exceed a segment, including the first.
+RawWrite scripted_write(std::uint64_t seq) {
+  return log_write(seq, seq % 22 == 1 ? small.segment_bytes + 1 : write_bytes);
+}
+
 /// What a node's life on one disk has been so far, over many starts.
 struct Life {
   std::uint64_t confirmed = 0;  // writes of the log that a sync has confirmed
@@ -39,7 +44,7 @@ void check(const Opened& opened, Life& life) {
   EXPECT_LE(found.covered.value, found.last_control.value);
   EXPECT_EQ(found.log.size(), found.last_control.value - found.covered.value);
   for (std::size_t i = 0; i < found.log.size(); ++i) {
-    expect_equal(found.log[i], log_write(found.covered.value + i + 1, write_bytes));
+    expect_equal(found.log[i], scripted_write(found.covered.value + i + 1));
   }
   EXPECT_EQ(found.snapshot.size(), found.covered.value == 0 ? 0U : 3U);
   EXPECT_GT(opened.incarnation, life.incarnation);
@@ -88,7 +93,7 @@ class Script {
       const std::uint64_t next = store_->appended(Lane::control).value + 1;
       life_.appended = std::max(life_.appended, next + i % 3);
       std::vector<RawWrite> batch;
-      for (std::uint64_t k = 0; k <= i % 3; ++k) batch.push_back(log_write(next + k, write_bytes));
+      for (std::uint64_t k = 0; k <= i % 3; ++k) batch.push_back(scripted_write(next + k));
       done = store_->append(batch);
       if (done) done = sync();
     }

@@ -39,19 +39,19 @@ Result<void> Log::append(FileSystem& files, const MakeSegment& make_segment,
 /// Gathers one more write, after writing out what was gathered where it does not fit behind it.
 Result<void> Log::append_piece(FileSystem& files, const MakeSegment& make_segment,
                                const RawWrite& write, std::string_view piece) {
+  if (piece.size() > max_payload_bytes) {
+    return std::unexpected(Error{.kind = ErrorKind::too_large,
+                                 .what = "write " + std::to_string(write.seq.value) + " takes " +
+                                         std::to_string(piece.size()) + " bytes, more than 64 MiB",
+                                 .file = {},
+                                 .offset = 0,
+                                 .seq = write.seq});
+  }
   if (!fits(gathered_.payload.size() + piece.size())) {
     auto done = flush(files);
-    if (done && !fits(piece.size())) done = roll(files, make_segment);
+    if (done && !fits(piece.size()) && !active().extent.empty()) done = roll(files, make_segment);
+    if (done && !fits(piece.size())) done = checked(enlarge(files, piece.size()));
     if (!done) return done;
-    if (!fits(piece.size())) {
-      return std::unexpected(Error{.kind = ErrorKind::too_large,
-                                   .what = "write " + std::to_string(write.seq.value) + " takes " +
-                                           std::to_string(piece.size()) +
-                                           " bytes, more than a segment of the log holds",
-                                   .file = {},
-                                   .offset = 0,
-                                   .seq = write.seq});
-    }
   }
   if (gathered_.count == 0) gathered_.first = write.seq;
   gathered_.payload.append(piece);
@@ -85,6 +85,25 @@ Result<void> Log::roll(FileSystem& files, const MakeSegment& make_segment) {
   }
   ++active_;
   return {};
+}
+
+/// Replaces the active segment, which is empty, with one that holds this payload. A crash leaves
+/// either of the two.
+IoResult<void> Log::enlarge(FileSystem& files, std::uint64_t payload_bytes) {
+  Segment& segment = active();
+  const std::uint64_t bytes = segment.extent.end + in_sectors(batch_header_bytes + payload_bytes);
+  std::string content = encode_file_header({.kind = FileKind::segment,
+                                            .folder_id = folder_id_,
+                                            .number = segment.number,
+                                            .bytes = bytes});
+  content.resize(bytes, '\0');
+  auto done = files.create(segment_draft_name);
+  if (done) done = files.write(segment_draft_name, 0, content);
+  if (done) done = files.sync(segment_draft_name);
+  if (done) done = files.rename(segment_draft_name, segment_name(segment.number));
+  if (done) done = files.sync_folder();
+  if (done) segment.bytes = bytes;
+  return done;
 }
 
 IoResult<void> Log::sync(FileSystem& files) {

@@ -38,7 +38,7 @@ class Log {
       core::WriteSeq last);
 
   /// Appends to the page cache. When a segment is full it is synced and the next one taken; if no
-  /// spare is ready, `make_segment` makes one.
+  /// spare is ready, `make_segment` makes one. A write that exceeds a segment gets a larger one.
   Result<void> append(FileSystem& files, const MakeSegment& make_segment,
                       std::span<const RawWrite> writes);
   IoResult<void> sync(FileSystem& files);
@@ -65,6 +65,7 @@ class Log {
                             const RawWrite& write, std::string_view piece);
   Result<void> flush(FileSystem& files);
   Result<void> roll(FileSystem& files, const MakeSegment& make_segment);
+  IoResult<void> enlarge(FileSystem& files, std::uint64_t payload_bytes);
   bool fits(std::uint64_t payload_bytes) const;
 
   /// The batch being gathered by append(); empty between calls.

@@ -14,6 +14,7 @@ inline constexpr std::string_view snapshot_name = "snapshot";
 inline constexpr std::string_view snapshot_draft_name = "snapshot.tmp";
 inline constexpr std::string_view reserve_name = "reserve";
 inline constexpr std::string_view spare_draft_name = "spare.tmp";  // of a segment or the reserve
+inline constexpr std::string_view segment_draft_name = "segment.tmp";  // for one large write
 
 /// "segment-000000000042.log"
 std::string segment_name(std::uint64_t number);

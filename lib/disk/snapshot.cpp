@@ -13,9 +13,6 @@ namespace {
 
 using core::WriteKind;
 
-/// So that its length fits the header, and reading one back does not take all the memory.
-constexpr std::uint64_t max_payload_bytes = 64 << 20;
-
 FileHeader header_of(std::uint64_t folder_id, core::WriteSeq first) {
   return FileHeader{
       .kind = FileKind::snapshot, .folder_id = folder_id, .number = first.value, .bytes = 0};

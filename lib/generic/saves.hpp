@@ -1,4 +1,4 @@
-// A handler's saves in the log. One write must fit a segment of the simulated disk, so large saves
+// A handler's saves in the log. A write should fit a segment of the simulated disk, so large saves
 // are spread over several, and count only once the last of them is durable.
 #pragma once
 

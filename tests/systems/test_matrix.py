@@ -114,7 +114,7 @@ class EveryCommand:
             command = shlex.split(self.system["cores"][language])
             done = subprocess.run(command, stdin=terminal[1], cwd=ROOT, capture_output=True, text=True, check=False)
             self.assertIn(f"./lab up {self.name} --core ", done.stdout + done.stderr)
-            self.assertEqual(done.returncode, 0 if self.name == "consensus" else 1)
+            self.assertEqual(done.returncode, 1 if self.name in ("queue", "store") else 0)
 
 
 for declaration in ROOT.glob("examples/*/system.toml"):

@@ -51,10 +51,15 @@ def start(folder: str, places: list[str]) -> None:
         gdb.execute(command, to_string=True)
 
 
-# conda-forge installs the library's printers beside its Python, where gdb does not look for them.
-if printers := sorted(Path(sys.prefix).glob("share/gcc-*/python/libstdcxx")):
-    sys.path.append(str(printers[-1].parent))
-    importlib.import_module("libstdcxx.v6").register_libstdcxx_printers(None)
+def load_printers(event: gdb.NewObjFileEvent) -> None:
+    """conda-forge installs the printers beside its standard library, where gdb does not look for them."""
+    library = Path(event.new_objfile.filename)
+    if library.name.startswith("libstdc++"):
+        for printers in sorted(library.parent.parent.glob("share/gcc-*/python/libstdcxx"))[-1:]:
+            sys.path.insert(0, str(printers.parent))
+            importlib.import_module("libstdcxx.v6").register_libstdcxx_printers(event.new_objfile)
 
+
+gdb.events.new_objfile.connect(load_printers)
 # The first object file is the program, whose printers precede the library's.
 gdb.events.new_objfile.connect(lambda _: setattr(gdb.objfiles()[0], "pretty_printers", [printer_for]))

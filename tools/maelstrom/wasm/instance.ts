@@ -37,10 +37,13 @@ function processorMs(): number {
   return (user + system) / 1000;
 }
 
+// A stack can overflow deep inside a library, far below the function that recurses.
+Error.stackTraceLimit = 200;
+
 /** V8 has names for the functions on its stack, but no lines. */
 function causeOfTrap({ message, stack = "" }: Error): string {
   const names: string[] = stack.match(/[^\s$]+(?= \(wasm:)/g) ?? [];
-  const repeated = names.find((name, index) => names.lastIndexOf(name) > index);
+  const repeated = names.findLast((name, index) => names.indexOf(name) < index);
   return `crashed (${message})${repeated ? ` in a recursion of ${repeated}` : ""}`;
 }
 

@@ -255,7 +255,7 @@ class Asking(Machine):
 
     def test_each_set_of_the_parts_is_named_once(self):
         shown = self.lab("test", "tidy", "threads", "fuzz").stderr
-        self.assertIn("packages for: build clang exercise grpc style unit", shown)
+        self.assertIn("packages for: build clang exercise grade grpc style unit", shown)
 
     def test_the_quick_parts_need_no_linter_no_browser_and_no_webassembly(self):
         asked = self.lab("test").stderr

@@ -56,7 +56,7 @@ class UndefinedBehavior(AnswerTest):
                                                                        "    send(*first_, Printed"),
                            ("  std::vector<int> prints_;", "  const std::string* first_{}; std::vector<int> prints_;"))
         report = self.run_tool("check", "relay", "--seeds", "50..55", status=1)
-        self.assertRegex(report, rf"(?s)another way: error.*\n  at {self.line_of(file, '*first_, ')}")
+        self.assertRegex(report, rf"(?s)could be judged \(error\).*\n  at {self.line_of(file, '*first_, ')}")
 
     def test_a_header_that_cannot_be_patched_names_the_missing_protection(self):
         (self.mine / "bits").mkdir(parents=True)

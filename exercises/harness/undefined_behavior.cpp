@@ -64,8 +64,8 @@ void lab_checks::undefined_behavior(const char* what) {
 #pragma clang diagnostic ignored "-Wreserved-identifier"
 #endif
 namespace std {
-[[noreturn]] void __glibcxx_assert_fail(const char*, int, const char*,
-                                        const char* condition) noexcept {
+[[gnu::noreturn]] void __glibcxx_assert_fail(const char*, int, const char*,
+                                             const char* condition) noexcept {
   report(library_errors, condition);
 }
 }  // namespace std

@@ -30,5 +30,5 @@ test('an export that passed in the page is not failed by grade, even after Reset
   execFileSync('tools/exercise/exercise', ['grade', folder, 'hand-out']);
   const [ann, bob] = JSON.parse(readFileSync(`${folder}/grades-1/grades.json`, 'utf8'));
   assert.deepEqual([ann.result, ann.language, ann.tests_passed], ['passed', 'python', ann.tests_total]);
-  assert.match(`${bob.result}: ${bob.cause}`, /^passed: $|^not-checked: .*NameError.*Python 3\.14.*Python 3\.1[1-3]/);
+  assert.equal(bob.result, 'passed', bob.cause);
 });

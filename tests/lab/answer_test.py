@@ -18,8 +18,7 @@ import commands  # noqa: E402
 class AnswerTest(unittest.TestCase):
     def setUp(self):
         self.mine = Path(self.enterContext(tempfile.TemporaryDirectory())) / "my"
-        path = f"{ROOT}/.lab/node/bin:{os.environ['PATH']}"
-        self.env = {**os.environ, "LAB_MINE": str(self.mine), "PATH": path}
+        self.env = {**os.environ, "LAB_MINE": str(self.mine)}
 
     def answer(self, name, language, *edits, solved=True):
         """Writes it with these replacements in its last file, which is returned."""

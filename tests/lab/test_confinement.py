@@ -6,8 +6,11 @@ import json
 import os
 import re
 import select
+import shlex
+import shutil
 import socket
 import subprocess
+import sys
 
 import test_grade
 from labtest import ROOT
@@ -199,6 +202,21 @@ class Confinement(test_grade.Grading):
         self.assertEqual([row["result"] for row in self.grade(NAME, "--seeds", "1", "--unconfined", run=2)],
                          ["passed"] * 3)
 
+    def test_every_build_command_that_names_a_graded_file_starts_with_the_launcher(self):
+        """For example, CMake's scan for C++ modules would preprocess the answer outside the confinement."""
+        self.hand_in("ann", CPP.solved())
+        ninja = self.folder / "bin/ninja"  # lists the commands of each build, and then runs them
+        listing = self.folder / "commands"
+        script = f'''"{shutil.which("ninja")}" "$@"'''
+        commands.write_files({"ninja": f'#!/bin/sh\n{script} -t commands >>"{listing}"\nexec {script}\n'}, ninja.parent)
+        ninja.chmod(0o755)
+        [row] = self.grade(NAME, "--seeds", "1", env=os.environ | {"PATH": f"{ninja.parent}:{os.environ['PATH']}"})
+        self.assertEqual(row["result"], "passed")
+        graded = [line for line in listing.read_text().splitlines() if re.search(r"/mine_\w+_code\.dir/", line)]
+        self.assertTrue(graded)
+        launcher = str(test_grade.build.BUILD / LAUNCHER)
+        self.assertEqual([line for line in graded if shlex.split(line.removeprefix(": && "))[0] != launcher], [])
+
     def test_the_check_runs_and_quotes_nothing_that_an_answer_names(self):
         name = "x;COMPILER;touch;ran;y"
         self.hand_in("name", extended(CPP.solved(), "ballots.cpp", f'#include "{name}.hpp"\n')
@@ -217,10 +235,9 @@ class Confinement(test_grade.Grading):
         self.assertEqual(row["result"], "passed")
 
         environment = self.folder / "environment"  # an answer may read its Python's libraries
-        subprocess.run([test_grade.toolchain.python_for_grading(True), "-m", "venv", "--without-pip", environment],
-                       check=True)
+        subprocess.run([sys.executable, "-m", "venv", "--without-pip", environment], check=True)
         exposed = self.handed_in.rename(environment / "lib/handed-in")
-        refused = self.start("grade", exposed, NAME, env=os.environ | {"VIRTUAL_ENV": str(environment)})
+        refused = self.start("grade", exposed, NAME, env=os.environ | {"PATH": f"{environment}/bin:{os.environ['PATH']}"})
         self.assertRegex(refused.communicate()[1], "nothing was graded.*could read .*handed-in")
 
     def test_an_answer_cannot_print_its_results(self):

@@ -147,7 +147,7 @@ class Habits(AnswerTest):
         (next(venv.glob("lib/*/site-packages")) / "installed.py").write_text("")
         self.answer("two-answers", "python", ("from collections", "import installed\nfrom collections"))
         self.assertIn("activate its virtual environment", self.check("two-answers", 1))
-        self.env["VIRTUAL_ENV"] = str(venv)
+        self.env["PATH"] = f"{venv}/bin:{self.env['PATH']}"
         self.check("two-answers", 0)
 
     def test_a_file_gives_the_same_result_or_its_encoding_is_named(self):

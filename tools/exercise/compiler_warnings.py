@@ -8,7 +8,7 @@ import commands
 import sources
 
 SHOWN_WARNINGS = 5
-HARMLESS = r"around '&&' within '\|\|'|\[-Wdangling-reference\]"  # g++ 13 and 14 report many valid references
+HARMLESS = r"around '&&' within '\|\|'"
 REWORDINGS = {
     r"^.*First = (.*); Second = (.*)\]' is deprecated: these two types": r"\1 and \2",
     r"^'virtual (.*)' was hidden": r"this function overrides nothing, so the host never calls it. It must match: \1",

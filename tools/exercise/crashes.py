@@ -129,12 +129,6 @@ def fatal_stack(errors: str) -> str:
     return stacks[-1] if stacks else ""
 
 
-def failed_to_load(errors: str, support: Collection[str]) -> bool:
-    """Whether an exception ended a Python answer before a function of the `support` files began to serve inputs."""
-    stack = fatal_stack(errors)
-    return bool(stack) and not set(re.findall(r'([\w.]+)", line \d+, in \w', stack)).intersection(support)
-
-
 def exception_in(stack: str) -> str:
     lines = [line for line in stack.splitlines() if not re.match(r"\s|$|}$|Node\.js v", line)]
     named = [line for line in lines if re.match(r"[\w.]*(Error|Exception)\b", line)]

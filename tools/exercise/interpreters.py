@@ -1,10 +1,8 @@
 """The shell commands that run an answer in Python or TypeScript."""
 
-import functools
 import os
 import shlex
 import subprocess
-import sys
 from collections.abc import Sequence
 from pathlib import Path
 
@@ -12,31 +10,14 @@ from sandbox import Sandbox
 from stages import ROOT
 
 PRELOAD = Path(__file__).resolve().parent / "preload"
-OLDEST_PYTHON = (3, 11)
 RELOADERS = {".py": "fresh_globals.py", ".ts": "fresh_globals.cjs"}
 IGNORED_FIELDS = "LAB_IGNORED_FIELDS"  # names the file to which preload/preload.cjs appends
 
 
-@functools.cache
 def python() -> str:
-    """That of the active virtual or Conda environment, if there is one. ./lab puts its own first on the PATH."""
-    if sandbox := Sandbox.inherited():
-        return sandbox.python
-    prefix = os.environ.get("VIRTUAL_ENV") or os.environ.get("CONDA_PREFIX")
-    if not prefix:
-        return "python3"
-    active = Path(prefix, "bin", "python3")
-    probe = f"import sys; sys.exit(sys.version_info < {OLDEST_PYTHON})"
-    if os.access(active, os.X_OK) and subprocess.run([active, "-c", probe], check=False).returncode == 0:
-        return str(active)
-    print(f"note: the environment {prefix} is not used, because it has no Python 3.11 or newer.", file=sys.stderr)
-    return "python3"
-
-
-@functools.cache
-def has_typescript() -> bool:
-    probe = "node -e 'process.exit(process.features.typescript ? 0 : 1)'"
-    return subprocess.run(probe, shell=True, capture_output=True, check=False).returncode == 0
+    """That of the PATH, which belongs to the active virtual or Conda environment if there is one."""
+    sandbox = Sandbox.inherited()
+    return sandbox.python if sandbox else "python3"
 
 
 def preload(sandbox: Sandbox | None) -> Path:

@@ -1,21 +1,13 @@
-"""Says where this machine's interpreters and compiler differ from those in the book's editor."""
+"""Finds the compiler and the interpreters for `grade`, and says where they differ from those in the book's editor."""
 
-import functools
-import os
 import re
 import shutil
 import subprocess
 
-import interpreters
 from answers import BUILD
-from stages import CPP, ROOT
+from stages import CPP
 
-PAGE_PYTHON = (3, 14)  # that of Pyodide in web/package.json
-IN_PAGE = {CPP: "clang 22 with libc++", "python": f"Python {PAGE_PYTHON[0]}.{PAGE_PYTHON[1]}",
-           "typescript": "the browser's JavaScript"}
-OWN_PYTHON = ROOT / ".lab/page-python/bin/python3"
-# The standard headers that libstdc++ 12 lacks, in the error of g++ or of clang.
-MISSING_HEADER = r"fatal error: '?(format|print|mdspan|flat_map|flat_set|generator|stdfloat)(?:: No such|' file not)"
+CLANG_IN_PAGE = 22  # that of @yowasp/clang in web/package.json
 
 
 def output_of(*command: str, given: str = "") -> list[str]:
@@ -50,61 +42,19 @@ def compiler() -> str:
     return f"clang {clang} with {f'libstdc++ {library}' if library.isdigit() else 'libc++'}"
 
 
-@functools.cache
-def on_machine(language: str) -> str:
-    """Empty if this machine's version accepts whatever the editor's does."""
-    if language == CPP:
-        return compiler()
-    if language == "typescript":
-        return f"Node {''.join(output_of('node', '-p', 'process.versions.node'))}"
-    version = version_of(interpreters.python())
-    return "Python {}.{}".format(*version) if version < PAGE_PYTHON else ""
-
-
-def version_of(python: str) -> tuple[int, ...]:
-    return tuple(map(int, output_of(python, "-c", "import sys; print(*sys.version_info[:2])")[-2:]))
-
-
-def python_for_grading(may_install: bool) -> str:
-    """The path of the first Python that is as new as the page's, or else of the usual one."""
-    on_path = (shutil.which("python3", path=folder) for folder in os.get_exec_path())  # ./lab puts its own first
-    usual = [interpreters.python(), *filter(None, on_path)]
-    chosen = next((python for python in usual if version_of(python) >= PAGE_PYTHON), "")
-    if not chosen and may_install:
-        installing = subprocess.run([ROOT / "tools/setup/page-python", "{}.{}".format(*PAGE_PYTHON)], check=False)
-        chosen = str(OWN_PYTHON) if installing.returncode == 0 else ""
-    return path_of(chosen or usual[0], "-c", "import sys; print(sys.executable)")
-
-
 def path_of(*command: str) -> str:
     """What an interpreter prints as its own path. The program on the PATH may be a script of a version manager."""
     return subprocess.run(command, capture_output=True, text=True, check=False).stdout.removesuffix("\n")
 
 
-def difference(language: str) -> str:
-    """A clause with both versions. Empty if they do not differ."""
-    here = on_machine(language)
-    return here and f"the book's editor has {IN_PAGE[language]}, but this machine has {here}"
-
-
-def missing_header_note(build_error: str) -> str:
-    header = re.search(MISSING_HEADER, build_error)
-    return f"note: {difference(CPP)}, which has no <{header[1]}>." if header else ""
-
-
-def load_error_note() -> str:
-    """For a Python answer that raised an exception while it was loading."""
-    return (clause := difference("python")) and f"note: {clause}, so code that loads there may not load here."
-
-
-def doubt(language: str, result: str, exception: str | None, may_have_passed: bool) -> str:
-    """For a teacher: why a failure may be due only to a version. Empty if it cannot be. Node lacks some of a browser's
-    newest methods."""
-    if language == "python":
-        is_doubtful = bool(exception)
+def doubt(language: str, result: str, exception: str | None) -> str:
+    """For a teacher: why an answer that fails here may pass in the book's editor. Empty if it cannot."""
+    if language == CPP and result == "build-error":
+        in_page, here = f"clang {CLANG_IN_PAGE} with libc++", compiler()
+    elif language == "typescript" and (result == "build-error" or "is not a function" in (exception or "")):
+        # Node lacks some of a browser's newest methods.
+        in_page, here = "the browser's JavaScript", f"Node {''.join(output_of('node', '-p', 'process.versions.node'))}"
     else:
-        is_doubtful = may_have_passed and (result == "build-error" or "is not a function" in (exception or ""))
-    if not is_doubtful or not difference(language):
         return ""
-    remedy = "let grade install that Python" if language == "python" else "check the code in the book"
-    return f"it may pass in the book: {difference(language)}. For a verdict, {remedy} (see src/teachers.md)"
+    return (f"it may pass in the book: the book's editor has {in_page}, but grade used {here}. "
+            "For a verdict, check the code in the book (see src/teachers.md)")

@@ -1,14 +1,11 @@
 """What is read out of the words of compilers, tests and simulators; how a long build is shown."""
 
 import ast
-import importlib.machinery
-import importlib.util
 import io
 import json
 import os
 import signal
 import subprocess
-import sys
 from pathlib import Path
 from tempfile import TemporaryDirectory
 from unittest import TestCase, mock
@@ -250,20 +247,6 @@ class Shown(TestCase):
 
 
 class Entry(TestCase):
-    def entry(self):
-        loader = importlib.machinery.SourceFileLoader("entry", str(ENTRY))
-        module = importlib.util.module_from_spec(importlib.util.spec_from_loader("entry", loader))
-        loader.exec_module(module)
-        return module
-
-    def test_an_older_python_is_told_what_is_needed(self):
-        said = self.entry().too_old((3, 9, 2, "final", 0))
-        self.assertIn("Python 3.11 or newer, and this is 3.9", said)
-        self.assertIn("./lab --container", said)
-
-    def test_this_python_will_do(self):
-        self.assertEqual(self.entry().too_old(sys.version_info), "")
-
     def test_who_reads_the_first_lines_alone_gets_no_error(self):
         read, write = os.pipe()
         os.close(read)

@@ -7,9 +7,6 @@ const building = (() => {
   const POLL_MS = 1000;
   const ENDPOINT = `${course.root}lab/builds`;
   const CANNOT_BUILD = 'This part is missing. Run ./lab book build, which installs what it needs and builds it.';
-  const NO_EDITORS =
-    'The toolchain from conda-forge cannot build this part. With Docker, ./lab book build --container adds it. ' +
-    'Without Docker, choose “On your machine” in the menu bar, and follow those steps.';
   const FORWARDED =
     'This part is not built yet, and ./lab takes no requests from this host name. ' +
     `Run ./lab down, then LAB_ALLOW_HOSTS=${location.hostname} ./lab up.`;
@@ -23,7 +20,6 @@ const building = (() => {
    * @property {string} building
    * @property {{done: number, total: number, secondsLeft: number} | null} progress
    * @property {string[]} failed
-   * @property {boolean} lacksEditors
    * @property {Record<string, string>} pendingDashboards the system at each port that does not respond yet
    */
   /** @type {Map<Element, {names: string[], box: HTMLElement}>} */
@@ -32,9 +28,6 @@ const building = (() => {
   let status;
   let sent = '';
   let rejection = ''; // what to tell the reader if ./lab has rejected the last request
-
-  /** @param {string} name */
-  const isUnavailable = (name) => Boolean(status?.lacksEditors) && /^web:(languages|workloads|exercise:)/.test(name);
 
   /** @param {number} seconds */
   function timeLeft(seconds) {
@@ -63,11 +56,10 @@ const building = (() => {
   function draw({ names, box }) {
     const [text, bar] = /** @type {[HTMLElement, HTMLProgressElement]} */ ([...box.children]);
     const { building: current = '', progress, failed = [] } = status ?? {};
-    bar.hidden = !hasBuilder || rejection !== '' || names.some((name) => failed.includes(name) || isUnavailable(name));
+    bar.hidden = !hasBuilder || rejection !== '' || names.some((name) => failed.includes(name));
     const steps = progress ? `: ${progress.done} of ${progress.total} steps, ${timeLeft(progress.secondsLeft)}.` : '…';
     const advice = !hasBuilder && names.includes('web:bundles') ? textOnly(box.parentElement) : CANNOT_BUILD;
-    const state = bar.hidden ? rejection || advice : activity(names, current) + steps;
-    text.textContent = names.some(isUnavailable) ? NO_EDITORS : state;
+    text.textContent = bar.hidden ? rejection || advice : activity(names, current) + steps;
     if (progress) bar.value = progress.done / progress.total;
     else bar.removeAttribute('value');
   }
@@ -76,7 +68,7 @@ const building = (() => {
   async function request() {
     const entries = [...waiting].sort(([a], [b]) => Number(b === dialog) - Number(a === dialog));
     const wanted = new Set(entries.flatMap(([, { names }]) => names));
-    const body = [...wanted, ...upcoming].filter((name) => !isUnavailable(name)).join(' ');
+    const body = [...wanted, ...upcoming].join(' ');
     if (document.hidden || body === sent || body === '') return;
     const response = await fetch(ENDPOINT, { method: 'POST', body });
     rejection = response.ok ? '' : response.status === 403 ? FORWARDED : CANNOT_BUILD;

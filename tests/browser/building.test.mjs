@@ -69,13 +69,6 @@ test("a later session's playground shows its task, and what to do if its build f
   await playground.getByText('Run ./lab book build').waitFor();
 });
 
-test('with the toolchain from conda-forge, an editor says how to get it', TIMEOUT, async (context) => {
-  const { page, builder } = await openWhileBuilding(context, 'design/sandbox.html', ['workloads.json']);
-  builder.status.lacksEditors = true;
-  await page.locator('lab-exercise').scrollIntoViewIfNeeded();
-  await page.getByText('./lab book build --container').waitFor();
-});
-
 test('under a forwarded host name, a page says how to allow it', TIMEOUT, async (context) => {
   const { page } = await openWhileBuilding(context, '', ['playground.js']);
   await page.route('**/lab/builds', (route, request) =>

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import os
 import shutil
 import subprocess
 from dataclasses import dataclass
@@ -17,41 +16,27 @@ class BuildFailed(Exception):
 
 @dataclass(frozen=True)
 class Build:
-    """A CMake preset. `needs` holds, for each tool, the names that it may have here."""
+    """A CMake preset. `needs` holds the programs that it takes from the PATH."""
 
     name: str
     shows: str
-    needs: tuple[tuple[str, ...], ...]
+    needs: tuple[str, ...]
     suffix: str = ""
 
 
-GXX = ("g++", "c++")
-CLANG = ("clang++-19",)
-ARM_GXX = tuple(f"aarch64-linux-gnu-g++{version}" for version in ("-12", "-13", "-14", ""))
-QEMU = ("qemu-aarch64", "qemu-aarch64-static")
-WASM_CLANG = tuple(f"clang++-{version}" for version in (19, 20, 21, 18))
-NODE = ("node",)
-
 # The first is the one that the others are compared with. Each of them sees what no other does.
 BUILDS = (
-    Build("debug", "g++, assertions on", (GXX,)),
-    Build("release", "g++, optimized", (GXX,)),
-    Build("asan", "another memory layout, undefined behaviour stops", (CLANG,)),
-    Build("arm64", "plain char is unsigned", (ARM_GXX, QEMU)),
-    Build("wasm", "clang's order of arguments, 32-bit size_t and long, libc++", (WASM_CLANG, NODE), ".wasm"),
+    Build("debug", "g++, assertions on", ("g++",)),
+    Build("release", "g++, optimized", ("g++",)),
+    Build("asan", "another memory layout, undefined behaviour stops", ("clang-22",)),
+    Build("unsigned-char", "plain char is unsigned, as on ARM", ("g++",)),
+    Build("wasm", "clang's order of arguments, 32-bit size_t and long, libc++", ("clang-22", "node"), ".wasm"),
 )
-
-
-def find(names: tuple[str, ...]) -> str | None:
-    """The path of the first of `names` there is; the project's own tools come first."""
-    own = [str(ROOT / ".lab" / tool / "bin") for tool in ("node", "python")]
-    path = os.pathsep.join([*own, os.environ.get("PATH", "")])
-    return next((found for name in names if (found := shutil.which(name, path=path))), None)
 
 
 def missing(build: Build) -> list[str]:
     """The tools that `build` needs and that are not here."""
-    return [names[0] for names in build.needs if find(names) is None]
+    return [name for name in build.needs if not shutil.which(name)]
 
 
 def folder(build: Build) -> Path:
@@ -79,7 +64,5 @@ def command(build: Build, program: Path) -> list[str]:
     relative to the root, so that the command can be printed and typed."""
     file = str((folder(build) / program).relative_to(ROOT)) + build.suffix
     if build.name == "wasm":
-        return [find(NODE) or "node", "tools/wasm/run.mjs", file]
-    if build.name == "arm64":
-        return [find(QEMU) or "qemu-aarch64", file]
+        return ["node", "tools/wasm/run.mjs", file]
     return [file]

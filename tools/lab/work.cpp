@@ -40,7 +40,7 @@ std::vector<std::string> source_files(const fs::path& root) {
 }  // namespace
 
 int fmt_code(const Paths& paths, bool check) {
-  std::vector<std::string> command = {"clang-format-19"};
+  std::vector<std::string> command = {"clang-format-22"};
   if (check) {
     command.insert(command.end(), {"--dry-run", "--Werror"});
   } else {

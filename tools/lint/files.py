@@ -9,7 +9,7 @@ from pathlib import Path
 from older_files import older_files
 
 # The part `lint` runs clang-tidy on what has changed since this commit, and the part `tidy` on everything.
-RELEASE = "bc5e8915"
+RELEASE = "472160cf"
 
 LANGUAGES = {
     ".py": "python",

@@ -90,7 +90,6 @@ doctor_packages() {
   doctor_set style "./lab fmt, tidy" "./lab tidy installs it"
   doctor_set web "the playgrounds and editors" "./lab book build installs it"
   doctor_set package "./lab package" "./lab package installs it"
-  doctor_set cross "./lab test determinism" "./lab test determinism installs it"
   doctor_set browser "./lab test browser" "./lab test browser installs it"
   doctor_tools
 }

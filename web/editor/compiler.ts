@@ -8,7 +8,7 @@ import { withLoopGuards } from "../engine/syntax.ts";
 import { unpack } from "./archive.ts";
 import { errorsIn, warningsIn } from "./diagnostics.ts";
 import type { CppBuild } from "./exercise.ts";
-import { FILLING_ALLOCATOR, withElementFill } from "./memory_fill.ts";
+import { FILLING_ALLOCATOR } from "./memory_fill.ts";
 
 /** Without files, the request only downloads the compiler. */
 export interface Compilation {
@@ -25,7 +25,7 @@ export interface Compiled {
 }
 
 const FLAGS = `-std=c++23 -fno-exceptions -O0 -ferror-limit=3 -ftemplate-backtrace-limit=0 -fno-color-diagnostics
-  -D_LIBCPP_HARDENING_MODE=_LIBCPP_HARDENING_MODE_DEBUG -nostdlibinc -isystem sysroot/c++ -idirafter sysroot/c
+  -D_LIBCPP_HARDENING_MODE=_LIBCPP_HARDENING_MODE_DEBUG -isystem patched
   -Imy -ftrivial-auto-var-init=pattern`.split(/\s+/);
 // The terminal's warning flags are chosen for g++. In clang, they would also report these matters of style.
 const STYLE_WARNINGS = `unknown-warning-option missing-braces logical-op-parentheses mismatched-tags pessimizing-move
@@ -33,8 +33,9 @@ const STYLE_WARNINGS = `unknown-warning-option missing-braces logical-op-parenth
 const PRECOMPILE =
   "-x c++-header -fpch-instantiate-templates -Xclang -fno-pch-timestamp prefix.hpp -o prefix.pch".split(" ");
 const COMPILE = "-include-pch prefix.pch -Xclang -fno-validate-pch -c unit.cpp -o answer.o".split(" ");
-const LINK = `answer.o sysroot/crt1-command.o -Lsysroot -lc++ -lc++abi -lc -lwasi-emulated-signal
-  /usr/lib/wasm32-unknown-wasip1/libclang_rt.builtins.a --allow-undefined-file=lib/child/process_wasm.imports
+const LINK = `answer.o /usr/lib/wasm32-wasip1/crt1-command.o -L/usr/lib/wasm32-wasip1 -lc++ -lc++abi -lc
+  -lwasi-emulated-signal /usr/lib/wasm32-unknown-wasip1/libclang_rt.builtins.a
+  --allow-undefined-file=lib/child/process_wasm.imports
   --stack-first -z stack-size=1048576 --max-memory=1073741824 --strip-debug -o answer.wasm`.split(/\s+/);
 
 const LOOP_GUARD = `#include <cstdio>
@@ -63,7 +64,7 @@ async function treeOf(names: string[]): Promise<Tree> {
       folder[part] ??= {};
       folder = folder[part] as Tree;
     }
-    folder[parts[parts.length - 1]] = withElementFill(path, content);
+    folder[parts[parts.length - 1]] = content;
   }
   return root;
 }
@@ -82,7 +83,7 @@ let precompiled: { key: string; tree?: Tree } | undefined;
 
 serve<Compilation, Compiled>(async ({ build, files, guardsLoops }, alive) => {
   const download = commands.clang(undefined, {}, { fetchProgress() {} });
-  const [tree] = await Promise.all([treeOf(["sysroot", build.archive]), download]);
+  const [tree] = await Promise.all([treeOf(["patched", build.archive]), download]);
   if (!files) return {};
   alive();
   const decoder = new TextDecoder();

@@ -14,9 +14,12 @@ void operator delete(void* block) noexcept {
 }
 `;
 
+export const ALLOCATOR_TRAITS = "__memory/allocator_traits.h";
+const DESTRUCTION = "std::__destroy_at(__p);";
+
 /** Makes libc++'s containers fill each element that they destroy, because pop_front() rarely frees any memory. */
-export function withElementFill(path: string, content: Uint8Array): Uint8Array | string {
-  if (path !== "sysroot/c++/__memory/allocator_traits.h") return content;
+export function withElementFill(allocatorTraits: string): string {
+  if (!allocatorTraits.includes(DESTRUCTION)) throw new Error(`the patch for ${ALLOCATOR_TRAITS} no longer applies`);
   const fill = `if !consteval { if (!__is_empty(_Tp)) __builtin_memset((void*)__p, ${PATTERN}, sizeof(_Tp)); }`;
-  return new TextDecoder().decode(content).replace("std::__destroy_at(__p);", `$& ${fill}`);
+  return allocatorTraits.replace(DESTRUCTION, `$& ${fill}`);
 }

@@ -1,10 +1,11 @@
 // What the editor downloads: each exercise's description and checks, Pyodide, and clang with its inputs.
 import { execFileSync } from "node:child_process";
-import { existsSync, globSync, readFileSync, realpathSync, rmSync, statSync } from "node:fs";
+import { existsSync, globSync, readFileSync, rmSync } from "node:fs";
 import { basename, dirname, relative, resolve } from "node:path";
 import { gzipSync } from "node:zlib";
 import { pack } from "../editor/archive.ts";
 import { type CppBuild, type Exercise, SANDBOX } from "../editor/exercise.ts";
+import { ALLOCATOR_TRAITS, withElementFill } from "../editor/memory_fill.ts";
 import type { Core, Files } from "../engine/command.ts";
 import { PYODIDE } from "../engine/pyodide_folder.ts";
 import { BUILD, make } from "./modules.ts";
@@ -46,18 +47,12 @@ function publishArchive(name: string, files: [string, string][]): void {
   );
 }
 
-/** Answers use the same C and C++ libraries as the objects that they are linked with. */
-function publishSysroot(): void {
-  const headers = (name: string, folder: string) =>
-    globSync("**", { cwd: folder, exclude: ["c++"] })
-      .map((file): [string, string] => [`sysroot/${name}/${file}`, `${folder}/${file}`])
-      .filter(([, source]) => statSync(source).isFile());
-  const libraries = ["crt1-command.o", "libc.a", "libc++.a", "libc++abi.a", "libwasi-emulated-signal.a"];
-  publishArchive("sysroot", [
-    ...headers("c++", realpathSync("/usr/include/wasm32-wasi/c++/v1")),
-    ...headers("c", "/usr/include/wasm32-wasi"),
-    ...libraries.map((file): [string, string] => [`sysroot/${file}`, `/usr/lib/wasm32-wasi/${file}`]),
-  ]);
+/** The editor's clang brings its own C++ library. This archive has the one header that we replace. */
+function publishPatchedHeader(): void {
+  const resources = "web/node_modules/@yowasp/clang/gen/llvm-resources.tar";
+  const header = output("tar", "-xOf", resources, `include/c++/v1/${ALLOCATOR_TRAITS}`);
+  const patched = Buffer.from(withElementFill(header));
+  publish("clang/patched.gzip", gzipSync(pack([[`patched/${ALLOCATOR_TRAITS}`, patched]])));
 }
 
 export function publishLanguages(): void {
@@ -77,7 +72,7 @@ export function publishLanguages(): void {
   for (const path of globSync("web/node_modules/@yowasp/clang/gen/llvm*")) {
     publishFrom(`clang/${basename(path)}.gzip`, [path], () => gzipSync(readFileSync(path)));
   }
-  publishSysroot();
+  publishPatchedHeader();
 }
 
 /** The objects and libraries that Ninja links into `target`, or that make it up. */

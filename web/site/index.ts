@@ -1,5 +1,4 @@
 // Builds the parts of the site in the order in which a reader needs them. web/build runs this.
-import { existsSync } from "node:fs";
 import { isWorkload } from "../editor/exercise.ts";
 import { buildBundles } from "./bundles.ts";
 import { buildExercise, exportExercises, publishEditorLinks, publishLanguages } from "./exercises.ts";
@@ -7,15 +6,11 @@ import { buildCheckers, buildSystem, systems } from "./modules.ts";
 import { publish } from "./publish.ts";
 import { publishSource } from "./source.ts";
 
-// The toolchain from conda-forge cannot build the editors' checks (cmake/wasm_libraries.cmake).
-const hasEditors = !existsSync(".lab/toolchain");
-if (!hasEditors) console.log("The editors are left out: they need Debian's packages. Use ./lab exercise instead.");
-
-const exercises = hasEditors ? exportExercises() : [];
+const exercises = exportExercises();
 const parts = new Map<string, () => unknown>([["bundles", buildBundles]]);
 for (const system of systems()) {
   parts.set(system, () => buildSystem(system));
-  if (hasEditors) parts.set("languages", publishLanguages); // keeps its place after the first system
+  parts.set("languages", publishLanguages); // keeps its place after the first system
   for (const exercise of exercises.filter((one) => one.system === system)) {
     parts.set(`exercise:${exercise.name}`, () => buildExercise(exercise));
   }

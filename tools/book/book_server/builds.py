@@ -13,8 +13,8 @@ from typing import Any
 SITE = "web:"  # before a part of web/build
 BUNDLES = f"{SITE}bundles"
 SESSION_1 = "session-1"  # a page requests the following under this name
-SESSION_1_BUILDS = [BUNDLES, f"{SITE}queue", "queue", "exercise_queue", "crash_trace"]
-SESSION_1_EDITOR = [f"{SITE}languages", f"{SITE}exercise:hand-out"]
+SESSION_1_BUILDS = [BUNDLES, f"{SITE}queue", "queue", "exercise_queue", "crash_trace", f"{SITE}languages",
+                    f"{SITE}exercise:hand-out"]
 STEPS = re.compile(r"(\d+) of (\d+)$|^\[(\d+)/(\d+)\]")  # as ./lab status or Ninja prints them
 # Until a build has shown its own pace, it is assumed to have taken so many steps in so many seconds.
 ASSUMED_STEPS = 6
@@ -70,19 +70,14 @@ class Builds:
             "building": name,
             "progress": self._progress(name, line),
             "failed": lab.get("failed_builds", []),
-            "lacksEditors": self._lacks_editors(),
             "pendingDashboards": {port: system for port, system in self._dashboards.items() if system in pending},
         }
-
-    def _lacks_editors(self) -> bool:
-        return (self._root / ".lab/toolchain").exists()  # as in web/site/index.ts
 
     def _requested(self) -> list[str]:
         return self._requests.read_text(encoding="utf-8").split() if self._requests.exists() else []
 
     def _write(self, names: list[str]) -> None:
-        session_1 = SESSION_1_BUILDS + ([] if self._lacks_editors() else SESSION_1_EDITOR)
-        builds = [build for name in names for build in (session_1 if name == SESSION_1 else [name])]
+        builds = [build for name in names for build in (SESSION_1_BUILDS if name == SESSION_1 else [name])]
         self._requests.parent.mkdir(parents=True, exist_ok=True)
         draft = self._requests.with_suffix(".new")
         draft.write_text("".join(f"{name}\n" for name in dict.fromkeys(builds)), encoding="utf-8")

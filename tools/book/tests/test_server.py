@@ -78,11 +78,6 @@ class Server(unittest.TestCase):
         order = ["web:queue", "queue", "exercise_queue", "web:exercise:hand-out", "store"]
         self.assertEqual([name for name in self.requested() if name in order], order)
 
-    def test_session_1_omits_an_editor_that_the_toolchain_cannot_build(self):
-        self.write(".lab/toolchain/bin/g++", "")
-        self.request("session-1")
-        self.assertEqual([name for name in self.requested() if "exercise" in name], ["exercise_queue"])
-
     def test_only_known_names_are_accepted(self):
         for names in ("queue chat", "web:", "web:--help", "web:store", "queue;true", b"\xff", "queue " * 400):
             self.assertEqual(self.request(names), 400, names)

@@ -8,7 +8,7 @@ get_cmake_property(cached_names CACHE_VARIABLES)
 foreach(name IN LISTS cached_names)
   get_property(help CACHE ${name} PROPERTY HELPSTRING)
   if(help MATCHES "^The directory containing a CMake configuration file"
-      AND NOT "$CACHE{${name}}" MATCHES "/\\.lab/toolchain/")
+      AND NOT "$CACHE{${name}}" MATCHES "/\\.lab/conda/toolchain/")
     unset(${name} CACHE)
   endif()
 endforeach()

@@ -43,6 +43,5 @@ lab_install_programs(exercises "^exercise_")
 install(RUNTIME_DEPENDENCY_SET libraries DESTINATION ${packaged_build}/runtime
   PRE_EXCLUDE_REGEXES "^ld-linux" "^lib(c|m|dl|rt|pthread)\\.so")
 
-# ./lab up serves the book with mdBook, which renders it again from src/.
-install(PROGRAMS .lab/python/bin/mdbook DESTINATION ${packaged_build}/runtime)
+# ./lab up serves the book with mdBook, which renders it again from src/. tools/package/package adds mdBook itself.
 install(DIRECTORY src/web DESTINATION src)

@@ -25,7 +25,7 @@ jobs:
     steps:
       - name: Install Git
         run: |
-          apt-get update && apt-get install --yes --no-install-recommends ca-certificates git jq python3
+          apt-get update && apt-get install --yes --no-install-recommends ca-certificates git jq
           git config --system --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/checkout@v5
         with:
@@ -40,7 +40,7 @@ jobs:
             ./lab test --changed "$BASE" --set-up --yes # the libraries that CMake needs to know every target
             ./lab test --changed "$BASE" --names >names
           else
-            tools/test/run --all --names >names
+            ./lab --yes run tools/test/run --all --names >names
           fi
           {
             echo "names=$(jq --compact-output --null-input --raw-input '[inputs] - ["compose", "kubelet"]' names)"
@@ -76,6 +76,7 @@ jobs:
           fetch-depth: 0 # the linters and the transcripts read the history
           persist-credentials: false
       - uses: mamba-org/setup-micromamba@v3
+        if: matrix.part == 'rootless'
         with:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
@@ -101,7 +102,7 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
-      - run: tests/compose/run
+      - run: ./lab --yes run tests/compose/run
 
   kubelet:
     needs: parts
@@ -118,9 +119,9 @@ jobs:
           kind load docker-image --name lab lab-queue lab-store lab-chat lab-consensus
           node=$(docker inspect --format '{{.NetworkSettings.Networks.kind.IPAddress}}' lab-control-plane)
           sudo ip route add 10.96.0.0/16 via "$node" # the Services' addresses
-          LAB_KUBE_CONTEXT=kind-lab tests/kubelet/run
+          LAB_KUBE_CONTEXT=kind-lab ./lab --yes run tests/kubelet/run
 
-  # The README's first command on Ubuntu's own packages, whenever it is tried on a bare Debian.
+  # The README's first command on Ubuntu, whenever it is tried on a bare Debian.
   ubuntu:
     needs: parts
     if: contains(fromJSON(needs.parts.outputs.names), 'debian')
@@ -130,7 +131,7 @@ jobs:
         runner: [ubuntu-24.04, ubuntu-24.04-arm, ubuntu-26.04]
         way: [native]
         include:
-          - runner: ubuntu-24.04-arm # what a Mac builds: Debian's compilers on ARM, where warnings are errors
+          - runner: ubuntu-24.04-arm # what a Mac builds: conda-forge's compiler on ARM
             way: container
     runs-on: ${{ matrix.runner }}
     timeout-minutes: 60
@@ -139,9 +140,9 @@ jobs:
         with:
           persist-credentials: false
       - run: ./lab up --detach --yes ${{ matrix.way == 'container' && '--container' || '' }}
-      - name: It used neither conda nor a container
+      - name: It did not use a container
         if: matrix.way == 'native'
-        run: test -x build/release/tools/lab/lab && test ! -e .lab/toolchain
+        run: test -x build/release/tools/lab/lab
       - run: |
           for port in 3000 4100 4201 4301 4401; do
             curl --fail --silent --show-error --output /dev/null "http://127.0.0.1:$port/"

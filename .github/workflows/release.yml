@@ -63,7 +63,7 @@ jobs:
       - name: Build and test the image
         run: |
           tools/package/image dist/*.tar.gz course
-          LAB_IMAGE=course tests/run_unittest discover -s tests/package -p test_image.py
+          LAB_IMAGE=course ./lab --yes run tests/run_unittest discover -s tests/package -p test_image.py
       - name: Push the image
         env:
           GH_TOKEN: ${{ github.token }}
@@ -84,7 +84,7 @@ jobs:
         with:
           pattern: package-*
           merge-multiple: true
-      - name: Give the images one name, and attach the packages to the tag's release
+      - name: Give the images one name, and create the tag's release with the packages
         env:
           GH_TOKEN: ${{ github.token }}
           GH_REPO: ${{ github.repository }}
@@ -101,5 +101,5 @@ jobs:
           The image and the packages check C++ answers only in the book's pages.
           NOTES
           sha256sum -- *.tar.gz >SHA256SUMS
-          gh release view "$GITHUB_REF_NAME" || gh release create "$GITHUB_REF_NAME" --verify-tag --notes-file notes.md
-          gh release upload "$GITHUB_REF_NAME" --clobber ./*.tar.gz SHA256SUMS
+          # A published release may be immutable, so its files are attached when it is created.
+          gh release create "$GITHUB_REF_NAME" --verify-tag --notes-file notes.md ./*.tar.gz SHA256SUMS

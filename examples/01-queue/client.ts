@@ -1,5 +1,5 @@
 // What the producer and the worker in TypeScript share: how to ask the broker until it answers.
-// Node 22.18 or newer runs TypeScript as it stands.
+// Node 26 or newer runs TypeScript as it stands.
 import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
 

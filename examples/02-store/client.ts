@@ -1,4 +1,4 @@
-// A client for the store. Any node will do, because nodes forward writes to the leader. Needs Node 22.18,
+// A client for the store. Any node will do, because nodes forward writes to the leader. Needs Node 26,
 // which runs TypeScript directly.
 //
 //   ./lab run node examples/02-store/client.ts put albums/alps lake.jpg

@@ -4,7 +4,7 @@
 //   ./lab sim chat --core 'node examples/03-chat/server.ts' --seeds 0..99
 //
 // The class Chat adds limits to stages/3-history, and does no I/O, so the simulator can run it too.
-// The class Server connects it to real WebSockets and a file. It needs Node 22.18 or later.
+// The class Server connects it to real WebSockets and a file. It needs Node 26 or later.
 import { isUtf8 } from "node:buffer";
 import { spawnSync } from "node:child_process";
 import { createHash, randomInt } from "node:crypto";

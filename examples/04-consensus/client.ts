@@ -1,5 +1,5 @@
 // A client for the Raft cluster. It can use any node, because followers forward requests to the
-// leader. It needs Node 22.18 or later, which runs TypeScript directly.
+// leader. It needs Node 26 or later, which runs TypeScript directly.
 //
 //   ./lab run node examples/04-consensus/client.ts put greeting hello
 //   ./lab run node examples/04-consensus/client.ts append greeting ', world'

@@ -37,6 +37,23 @@ EVERYWHERE = [
 APT_GET = '''echo "apt-get $*" >>"$CALLS"
 case "$*" in *"{fails_on}"*) echo "{words}"; exit {status} ;; esac'''
 APT_CACHE = 'echo "$1" >>"$HOME/apt-cache-calls"; printf "%s:\\n  Candidate: 99.1\\n" "${@:2}"'
+# Stands in for py-rattler. It creates the programs that the packages contain, in their current versions.
+INSTALLER = r'''
+ensure_environment() { :; }
+run_installer() {
+  echo "installer ${1##*/} ${*:2}" >>"$CALLS"
+  mkdir -p "$1/bin"
+  case ${1##*/} in toolchain) set -- "$1" g++ cmake ;; python) set -- "$1" python3 ;; *) set -- "$1" "${1##*/}" ;; esac
+  for name in "${@:2}"; do ln -sf "$HOME/current/$name" "$1/bin/"; done
+  [ -z "${DOWNLOAD_FAILS:-}" ]
+}
+'''
+CURRENT = {"g++": "16.2.0", "cmake": "4.4.4", "python3": "3.15.1", "node": "26.10.0", "mdbook": "0.5.2"}
+# Each reports its version. Otherwise, g++ finds every header except $LACKS, and the first run of CMake ends ./lab.
+PROGRAMS = {
+    "g++": """grep '^"' | grep -vF "${LACKS:-nothing}" """,
+    "cmake": 'echo "cmake $* with ${CXX:-g++}" >>"$CALLS"; exit 1',
+}
 
 
 class Machine(unittest.TestCase):
@@ -65,9 +82,18 @@ class Machine(unittest.TestCase):
         }
         self.stub("uname", "echo Linux")
         self.stub("id", "echo 0")
+        (self.bin.parent / "current").mkdir()
+        for name, version in CURRENT.items():
+            self.install(name, version, self.bin.parent / "current")
+        conda = self.root / "tools/setup/conda.sh"
+        conda.write_text(conda.read_text().replace("/usr/bin/python3", "$HOME/system-python") + INSTALLER)
 
-    def stub(self, name: str, script: str):
-        file = self.bin / name
+    def install(self, name: str, version: str = "", folder: Path | None = None):
+        report = f'[ "$1" != --version ] || {{ echo "{name} {version or CURRENT[name]}"; exit; }}'
+        self.stub(name, f"{report}\n{PROGRAMS.get(name, '')}", folder)
+
+    def stub(self, name: str, script: str, folder: Path | None = None):
+        file = (folder or self.bin) / name
         file.write_text(f"#!/bin/bash\n{script}\n")
         file.chmod(0o755)
 
@@ -113,6 +139,9 @@ class Machine(unittest.TestCase):
             shown += got
         os.close(control)
         return running.wait(), shown.decode()
+
+    def called(self, program: str) -> list[str]:
+        return [line for line in self.calls.read_text().splitlines() if line.startswith(program + " ")]
 
     def installs(self) -> list[str]:
         return [line for line in self.calls.read_text().splitlines() if "install -y" in line]

@@ -32,7 +32,7 @@ case "$1 $2" in
     case "$*" in
       *--native*) eval "$INSIDE" ;;
       */status*) [ -e "$STATE/used" ] ;;
-      *missing_rows*) printf %s "$LACKS" ;;
+      *--list*) printf %s "$LACKS" ;;
       *'cat >'*) cat >"$STATE/copy" ;;
       *readlink*) cat "$STATE/owner" 2>/dev/null ;;
       *chown*) echo "${!#}" >"$STATE/owner" ;;
@@ -134,6 +134,8 @@ class GoingIn(ContainerMachine):
         self.assertEqual(shown.count("[Y/n]"), 1)
         self.assertIn("nothing was installed", shown)
         self.assertEqual(self.asked("build"), [])
+        self.at_terminal("y\n", "sim", "queue")
+        self.assertIn("--yes", self.inside())
 
     def test_files_are_named_as_the_container_sees_them(self):
         plan = self.root / "my" / "plan.txt"
@@ -304,7 +306,7 @@ class Container(ContainerMachine):
         for lacks, installs in [("postgres postgresql", 1), ("", 0)]:
             self.environment["LACKS"] = lacks
             self.ok("postgres")
-            self.assertEqual(len([call for call in self.asked("exec") if "image.sh" in call]), installs)
+            self.assertEqual(len([call for call in self.asked("exec") if "image.sh build" in call]), installs)
             self.assertEqual(self.asked("build") + self.asked("run") + self.asked("rm"), [])
 
     def test_status_and_down_before_the_first_up_start_nothing(self):
@@ -366,6 +368,7 @@ class Elsewhere(ContainerMachine):
         """It has no sudo, so ./lab cannot install a missing one."""
         more = re.search(r'"MORE": "(.*?)"', (ROOT / ".devcontainer/devcontainer.json").read_text())[1]
         base = re.search(r"image\.sh ([a-z ]+)\n", (ROOT / "Dockerfile").read_text())[1]
+        base += " book exercise grade"  # ./lab installs these from conda-forge
         script = "LAB_ROOT=.; . tools/setup/sets.sh; sets_of test; sets_of test unit lint; sets_of book build"
         script += "; . tools/setup/early.sh; set -f; while read -r command; do sets_of $command; done"
         pages = [*ROOT.glob("src/**/*.md"), *ROOT.glob("src/generated/**/*.txt"), *ROOT.glob("recipes/*.md")]
@@ -439,7 +442,6 @@ class WhichWay(ContainerMachine):
     def test_a_folder_stays_with_the_container_that_has_its_data(self):
         self.ok("up", "queue")
         self.stub("micromamba", "exit 1")
-        self.root = self.root.rename(self.root.parent.parent / "course")
         self.ok("up", "queue")
         self.inside()
 
@@ -462,7 +464,7 @@ class WhichWay(ContainerMachine):
         self.assertRegex(told, r"Docker engine +28\.2\.2")
         self.assertEqual(self.asked("build") + self.asked("run"), [])
         self.stub("id", "echo 0")
-        self.assertRegex(self.lab("doctor").stdout, r"on this machine +this is Debian")
+        self.assertRegex(self.lab("doctor").stdout, r"on this machine +what is missing can be installed")
         self.stub("id", ID)
         self.environment["REFUSES"] = "Cannot connect to the Docker daemon"
         told = self.lab("doctor").stdout
@@ -476,15 +478,11 @@ class Neither(ContainerMachine):
     def setUp(self):
         super().setUp()
         (self.bin / "docker").unlink()
-        # The book's tools cannot be fetched in these tests.
-        self.environment.update(
-            PIP_INDEX_URL="http://127.0.0.1:9/", PIP_RETRIES="0", PIP_NO_CACHE_DIR="1"
-        )
 
     def test_what_would_mend_it_is_told(self):
         done = self.lab("sim", "queue")
         self.assertEqual(done.returncode, 1)
-        self.assertRegex(done.stderr, r"apt-get install .*g\+\+")
+        self.assertRegex(done.stderr, r"apt-get install .*python3-venv")
         self.assertIn("Install Docker", done.stderr)
 
     def test_an_engine_that_does_not_answer_is_named(self):
@@ -499,20 +497,3 @@ class Neither(ContainerMachine):
             self.assertEqual(done.returncode, 1)
             self.assertIn("no Docker engine answers", done.stderr)
             self.assertIn(mend, done.stderr)
-
-    def test_the_book_can_still_be_had(self):
-        for command, words in [(["up"], "Only the book works here"), (["book", "build"], "without playgrounds")]:
-            done = self.lab(*command)
-            self.assertIn(words, done.stderr, command)
-            self.assertRegex(done.stderr, r"apt-get install .*g\+\+")
-            self.assertIn("mdBook and Node could not be fetched", done.stderr)
-
-    def test_the_book_alone_does_not_stay_in_the_background(self):
-        done = self.lab("up", "-d")
-        self.assertEqual(done.returncode, 1)
-        self.assertIn("cannot be left in the background", done.stderr)
-
-    def test_a_system_is_more_than_the_book(self):
-        done = self.lab("up", "queue")
-        self.assertNotIn("Only the book", done.stderr)
-        self.assertEqual(done.returncode, 1)

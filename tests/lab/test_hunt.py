@@ -10,7 +10,7 @@ from labtest import run_program
 
 FILES = {
     "CMakeLists.txt": """
-        cmake_minimum_required(VERSION 3.25)
+        cmake_minimum_required(VERSION 4.4)
         project(small LANGUAGES CXX)
         add_executable(queue_sim examples/rule.cpp examples/queue_sim.cpp lib/untouched.cpp)
     """,

@@ -54,14 +54,13 @@ class WithoutEnsurepip(unittest.TestCase):
         configuration = self.make_archive()
         self.put("broken/ensurepip.py", "raise ImportError('not on this machine')\n")
         made = subprocess.run(
-            ["bash", "-c", '. "$LAB_ROOT/tools/setup/tools.sh"; make_environment "$HOME/made"'],
+            ["bash", "-c", '. "$LAB_ROOT/tools/setup/tools.sh"; make_environment "$HOME/made" python3'],
             env=os.environ
             | {
                 "HOME": str(self.home),
                 "LAB_ROOT": str(ROOT),
                 "APT_CONFIG": str(configuration),
                 "PYTHONPATH": str(self.home / "broken"),
-                "python": "/usr/bin/python3",
             },
             text=True,
             check=False,

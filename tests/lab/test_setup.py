@@ -5,16 +5,17 @@ import os
 import re
 import shutil
 import subprocess
+import sys
 
 from labtest import ROOT
-from machine import Machine
+from machine import CURRENT, Machine
 
 
 class Missing(Machine):
     def test_without_apt_the_missing_programs_are_named(self):
         done = self.lab("up", "--native")
         self.assertEqual(done.returncode, 1)
-        for words in ["cannot run here", "cmake", "ninja", "python3", "Debian"]:
+        for words in ["cannot run here", "python3", "Debian"]:
             self.assertIn(words, done.stderr)
 
     def test_without_root_the_command_for_an_administrator_is_told(self):
@@ -22,8 +23,7 @@ class Missing(Machine):
         self.stub("id", "echo 1000")
         done = self.lab("up", "--native")
         self.assertEqual(done.returncode, 1)
-        self.assertRegex(done.stderr, r"apt-get update && apt-get install .*g\+\+")
-        self.assertRegex(done.stderr, r"apt-get satisfy .* 'libboost1.83-dev\|.*libboost-dev \(>=1.81\)'")
+        self.assertRegex(done.stderr, r"apt-get update && apt-get install .*python3-venv")
         self.assertEqual(self.calls.read_text(), "")
 
     def test_without_a_network_for_the_lists(self):
@@ -42,17 +42,13 @@ class Missing(Machine):
         self.assertIn("Unable to fetch some archives", done.stderr)
         self.assertIn("run the command again", done.stderr)
 
-    def test_without_a_network_for_the_wheels(self):
-        self.be_debian()
-        self.stub("dpkg-query", 'shift 2; for name; do printf "ii |%s|99.1\\n" "$name"; done')
-        (self.bin / "python3").symlink_to("/usr/bin/python3")
-        self.environment.update(
-            PIP_INDEX_URL="http://127.0.0.1:9/", PIP_RETRIES="0", PIP_NO_CACHE_DIR="1"
-        )
+    def test_without_a_network_for_the_installer(self):
+        shutil.copy(ROOT / "tools/setup/conda.sh", self.root / "tools/setup")
+        (self.bin / "python3").symlink_to(sys.executable)
+        self.environment.update(PIP_INDEX_URL="http://127.0.0.1:9/", PIP_RETRIES="0", PIP_NO_CACHE_DIR="1")
         done = self.lab("book", "build")
         self.assertEqual(done.returncode, 1)
-        self.assertIn("mdBook and Node could not be fetched", done.stderr)
-        self.assertEqual(self.installs(), [])
+        self.assertIn("the Python packages of the installer could not be fetched", done.stderr)
 
     def test_what_a_step_says_is_cut_between_characters(self):
         log = self.root / "log"
@@ -85,17 +81,14 @@ class Missing(Machine):
         self.assertEqual(self.calls.read_text(), "")
 
     def test_to_list_the_exercises_no_compiler_is_installed(self):
-        self.be_debian()
-        self.lab("exercise", "list")
-        [install] = self.installs()
-        for package, wanted in [("python3", True), ("g++", False)]:
-            self.assertEqual(f" {package} " in install + " ", wanted, install)
+        self.be_debian(install="install -y", status=1)
+        self.assertRegex(self.lab("exercise", "list").stderr, r"From conda-forge.*\n  python=3.15 .*\n(?!  )")
 
     def test_only_a_confined_grading_installs_libseccomp(self):
         self.be_debian()
         for command, wanted in [("sim queue", False), ("exercise check log", False), ("exercise grade . log", True),
                                 ("exercise grade . log --unconfined", False), ("package", True)]:
-            self.assertEqual("libseccomp-dev" in self.at_terminal("n\n", *command.split())[1], wanted, command)
+            self.assertEqual("libseccomp" in self.at_terminal("n\n", *command.split())[1], wanted, command)
 
     def test_a_core_in_typescript_brings_the_node_that_runs_it(self):
         self.be_debian(install="install -y", words="that is far enough", status=1)
@@ -111,10 +104,7 @@ class Missing(Machine):
             (["exercise", "check", str(mine / "retry")], True),
             (["exercise", "check", "log"], False),
         ]:
-            self.calls.write_text("")
-            self.lab(*arguments)
-            [install] = self.installs()
-            self.assertEqual(" python3-venv " in install + " ", wanted, arguments)
+            self.assertEqual(" nodejs=26 " in self.lab(*arguments).stderr, wanted, arguments)
 
     def test_a_folder_of_another_user_is_rejected(self):
         (self.root / ".lab/run").mkdir(parents=True, mode=0o555)
@@ -131,7 +121,6 @@ class Missing(Machine):
     def test_a_companys_certificates_are_kept_for_the_images(self):
         (self.bin / "company.pem").write_text("the company's own\n")
         self.environment["SSL_CERT_FILE"] = str(self.bin / "company.pem")
-        self.environment.update(PIP_INDEX_URL="http://127.0.0.1:9/", PIP_RETRIES="0", PIP_NO_CACHE_DIR="1")
         self.lab("book", "build")
         self.assertIn("the company's own\n", (self.root / ".lab/certificates.pem").read_text())
 
@@ -146,24 +135,9 @@ class Missing(Machine):
     def have_all_but_npms_packages(self):
         self.be_debian()
         self.stub("dpkg-query", 'shift 2; for name; do printf "ii |%s|99.1\\n" "$name"; done')
-        (self.bin / "python3").symlink_to("/usr/bin/python3")
-        key = ". tools/setup/tools.sh; find_python; key_of_wheels requirements.txt"
-        stamp = subprocess.run(
-            ["bash", "-c", key],
-            env={**self.environment, "LAB_ROOT": str(self.root)},
-            cwd=self.root,
-            text=True,
-            check=True,
-            capture_output=True,
-        ).stdout
-        for file, text in [
-            ("stamp/python", stamp),
-            ("node/bin/node", "#!/bin/bash\n"),
-            ("node/bin/npm", '#!/bin/bash\necho "npm $*" >>"$CALLS"\n'),
-        ]:
-            (self.root / ".lab" / file).parent.mkdir(parents=True, exist_ok=True)
-            (self.root / ".lab" / file).write_text(text)
-            (self.root / ".lab" / file).chmod(0o755)
+        for name in CURRENT:
+            self.install(name)
+        self.stub("npm", 'echo "npm $*" >>"$CALLS"')
 
     def test_to_check_the_book_its_tests_are_fetched_from_npm_too(self):
         self.have_all_but_npms_packages()
@@ -186,7 +160,7 @@ class Missing(Machine):
             shutil.copy(ROOT / file, self.root)
         script = ". tools/setup/tools.sh; npm_install --offline --cache=empty"
         done = subprocess.run(["bash", "-c", script], cwd=self.root, capture_output=True, text=True, check=False,
-                              env={"LAB_ROOT": str(self.root), "PATH": f"{ROOT}/.lab/node/bin:/usr/bin:/bin"})
+                              env={"LAB_ROOT": str(self.root), "PATH": os.environ["PATH"]})
         self.assertIn("ENOTCACHED", done.stderr)
         self.assertTrue((self.root / "node_modules/sucrase/package.json").exists())
 
@@ -201,7 +175,7 @@ class Asking(Machine):
     def test_no_means_that_nothing_is_installed(self):
         status, shown = self.at_terminal("n\n", "up")
         self.assertEqual(status, 1)
-        self.assertIn("g++", shown)
+        self.assertIn("gxx=16", shown)
         self.assertIn("compiles the systems", shown)
         self.assertEqual(shown.count("[Y/n]"), 1)
         self.assertIn("nothing was installed", shown)
@@ -228,10 +202,10 @@ class Asking(Machine):
 
     def test_up_installs_the_playgrounds_compiler_with_the_book_and_nothing_for_tests(self):
         asked = self.lab("up").stderr
-        self.assertIn("clang-19", asked)
-        for package in ["chromium", "librapidcheck-dev"]:
+        self.assertIn("clang-22", asked)
+        for package in ["chromium", "rapidcheck"]:
             self.assertNotIn(package, asked)
-        self.assertNotIn("clang-19", self.lab("up", "queue").stderr)
+        self.assertNotIn("clang-22", self.lab("up", "queue").stderr)
 
     def planned_for(self, *arguments) -> set[str]:
         return set(re.findall(r"^  (\S+) {2,}\S", self.lab("test", *arguments).stderr, re.MULTILINE))
@@ -245,22 +219,18 @@ class Asking(Machine):
 
     def test_changed_installs_only_what_it_needs_to_select_parts(self):
         planned = self.planned_for("--changed", "main")
-        self.assertIn("librapidcheck-dev", planned)
+        self.assertIn("rapidcheck=2023.4.13", planned)
         self.assertNotIn("chromium", planned)
         self.assertEqual(self.planned_for("--all", "--resume", "--within", "5"), planned)
 
     def test_a_list_of_the_parts_installs_nothing(self):
-        self.stub("python3", "exit 0")
+        self.install("python3")
         self.assertEqual(self.planned_for("--changed", "--list"), set())
-
-    def test_each_set_of_the_parts_is_named_once(self):
-        shown = self.lab("test", "tidy", "threads", "fuzz").stderr
-        self.assertIn("packages for: build clang exercise grade grpc style unit", shown)
 
     def test_the_quick_parts_need_no_linter_no_browser_and_no_webassembly(self):
         asked = self.lab("test").stderr
-        self.assertIn("libgtest-dev", asked)
-        for package in ["clang", "shellcheck", "ruff", "chromium", "wasi-libc", "qemu-user", "debootstrap"]:
+        self.assertIn("gtest=", asked)
+        for package in ["clang", "shellcheck", "ruff", "chromium", "debootstrap"]:
             self.assertNotIn(package, asked)
 
     def test_only_the_bench_of_the_queue_installs_its_rivals(self):
@@ -296,20 +266,4 @@ class Asking(Machine):
     def test_the_book_is_installed_first(self):
         self.lab("up")
         self.assertIn("python3-venv", self.installs()[0])
-        self.assertNotIn("cmake", self.installs()[0])
-
-    def offer_all_but(self, pattern):
-        self.stub("apt-cache", f'printf "%s\\n" "${{@:2}}" | grep -Ev -e "{pattern}" | sed "s/$/:\\n  Candidate: 99/"')
-
-    def test_the_playgrounds_get_one_version_of_llvm(self):
-        self.stub("dpkg-query", 'echo "ii |clang-21|99"')
-        for missing, version in [("nothing", "19"), ("-19", "21")]:
-            self.offer_all_but(missing)
-            asked = self.lab("up").stderr
-            self.assertIn(f"clang-{version}", asked)
-            self.assertEqual(set(re.findall(r"(?m)^  \S+-(19|21)\b", asked)), {version})
-
-    def test_up_says_when_it_leaves_the_playgrounds_out(self):
-        self.assertNotIn("will lack its playgrounds", self.lab("up").stderr)
-        self.offer_all_but("-19|-21")
-        self.assertIn("will lack its playgrounds", self.lab("up").stderr)
+        self.assertNotIn("clang", self.installs()[0])

@@ -20,8 +20,7 @@ PROGRAMS = ROOT / "tests/maelstrom/programs"
 BUILD = ROOT / "tools/maelstrom/wasm/build"
 SIMULATOR = ROOT / "build/release/tools/maelstrom/maelstrom_simulator"
 HOME = Path(tempfile.mkdtemp())
-ENVIRONMENT = os.environ | {"LAB_ROOT": str(ROOT), "LAB_HOME": str(HOME),
-                            "PATH": f"{ROOT}/.lab/node/bin:{os.environ['PATH']}"}
+ENVIRONMENT = os.environ | {"LAB_ROOT": str(ROOT), "LAB_HOME": str(HOME)}
 SHORT = "--time-limit 4 --settle 3"
 BUG = "pending[peer] = nil\n\t\t\tmu.Unlock()"
 FIX = "pending[peer] = pending[peer][len(batch):]"
@@ -41,10 +40,6 @@ def place(program, statement):
 
 def setUpModule():
     unittest.addModuleCleanup(shutil.rmtree, HOME)
-    if "needs Go 1.21" in run(BUILD, PROGRAMS / "broadcast", HOME / "broadcast.wasm").stdout:
-        fetched = run(ROOT / "tools/setup/conda-forge", "go-nocgo")
-        if fetched.returncode == 77:
-            raise unittest.SkipTest(fetched.stdout)
     copy = shutil.copytree(PROGRAMS, HOME / "programs")
     (copy / "fixed").mkdir()
     source = (copy / "broadcast/main.go").read_text()

@@ -66,18 +66,17 @@ class OnDebian:
             self.assertIn("needs a source checkout with a compiler", box.run(f"! ./lab {command}"), command)
         for command in ("exercise list", "up queue --mine retry", "replay queue --seed 1 --open",
                         "prometheus", "traffic"):
-            self.assertIn("needs Python 3.11", box.run(f"./lab {command}", status=1), command)
+            self.assertIn("needs Python 3.15", box.run(f"./lab {command}", status=1), command)
         shutil.rmtree(box.course / "build/release/runtime")
         self.assertIn("do not run on this machine", box.run("./lab up", status=1))
 
     def test_exercises_work_given_their_interpreters(self):
-        box = Sandbox(self, f"{self.suite}-python")
+        box = Sandbox(self, f"{self.suite}-interpreters")
         self.assertIn("need a source checkout", box.run("./lab exercise start retry"))
         self.assertIn("need a source checkout", box.run("./lab exercise check retry", status=3))
         box.run("./lab exercise reset retry --in typescript")
-        self.assertIn("needs Node 22.18", box.run("./lab exercise check retry", status=1))
-        (box.home / "bin").mkdir()
-        shutil.copy(ROOT / ".lab/node/bin/node", box.home / "bin")
+        self.assertIn("needs Node 26", box.run("./lab exercise check retry", status=1))
+        box.run("mkdir ~/bin && ln -s /opt/lab/conda/node/bin/node ~/bin/")
         for language in ("python", "typescript"):
             with self.subTest(language):
                 box.run(f"./lab exercise reset two-answers --in {language}")

@@ -23,7 +23,7 @@ def find_node() -> str:
         raise AssertionError("there is no Node; ./lab test real installs it")
     version = subprocess.run([node, "--version"], capture_output=True, text=True, check=True).stdout
     if tuple(map(int, re.findall(r"\d+", version))) < (22, 18):
-        raise AssertionError(f"Node 22.18 is needed, {node} is {version}; ./lab test real installs it")
+        raise AssertionError(f"Node 26 is needed, {node} is {version}; ./lab test real installs it")
     return node
 
 

@@ -3,6 +3,8 @@
 import contextlib
 import json
 import os
+import shutil
+import subprocess
 from pathlib import Path
 
 from exercises import Exercise
@@ -33,4 +35,14 @@ def compiler_flags(exercise: Exercise, place: Path) -> list[str]:
     else:
         folders += [exercise.folder, harness, harness / exercise.harness]
         folders += [system / name for system in ROOT.glob(f"examples/*-{exercise.system}") for name in SYSTEM_FOLDERS]
-    return ["-std=c++23", *(f"-I{os.path.relpath(one.resolve(), place.resolve())}" for one in folders if one.is_dir())]
+    includes = [f"-I{os.path.relpath(one.resolve(), place.resolve())}" for one in folders if one.is_dir()]
+    return ["-std=c++23", *includes, *library_flags()]
+
+
+def library_flags() -> list[str]:
+    """By itself, clangd would take the library of the GCC in /usr, which may be older than the course's."""
+    compiler = shutil.which(os.environ.get("CXX", "g++"))
+    if not compiler or "LAB_HOST_ROOT" in os.environ:  # an editor outside the container cannot see this compiler
+        return []
+    libgcc = subprocess.run([compiler, "-print-libgcc-file-name"], capture_output=True, text=True, check=False).stdout
+    return [f"--gcc-install-dir={Path(libgcc.strip()).parent}"]

@@ -8,7 +8,7 @@ passed with the same files, command and tools is skipped.
 import json
 import os
 import re
-import shutil
+import subprocess
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
@@ -20,8 +20,7 @@ from files import written_in
 from linters import findings_of
 from versions import versions_of
 
-# Version 22 skips library headers, which nearly halves the time. Debian 12 has it only in its security updates.
-PROGRAM = shutil.which("clang-tidy-22") or "clang-tidy-19"
+PROGRAM = "clang-tidy-22"
 PACKAGE_SETS = ["build", "unit", "style", "grpc", "queues"]  # whose headers it may read
 INCLUDE = re.compile(r'^#include "(.+)"', re.MULTILINE)
 # GoogleTest makes the full set slow, and a test shows most of its mistakes by failing. These checks find what a
@@ -85,6 +84,14 @@ def key_of(unit: Unit, graph: BuildGraph, tools: list[str]) -> str:
     return hash_of([text.replace(os.getcwd(), "") for text in texts])
 
 
+def gcc_library_flags() -> list[str]:
+    """By itself, clang would take the libraries of the GCC in /usr, which may be older than the build's."""
+    libgcc, sysroot = (subprocess.check_output([os.environ.get("CXX", "g++"), f"-print-{query}"], text=True).strip()
+                       for query in ("libgcc-file-name", "sysroot"))
+    flags = ["--no-default-config", f"--gcc-install-dir={Path(libgcc).parent}", f"--sysroot={sysroot}/"]
+    return [f"--extra-arg={flag}" for flag in flags]
+
+
 def run(all_units: list[Unit], graph: BuildGraph) -> Iterator[str]:
     passes = Cache("clang-tidy")
     tools = versions_of(PACKAGE_SETS, [PROGRAM])
@@ -96,8 +103,11 @@ def run(all_units: list[Unit], graph: BuildGraph) -> Iterator[str]:
     entries = [{"directory": str(BUILD.absolute()), "file": str(unit.main), "command": unit.command} for unit in units]
     (database / "compile_commands.json").write_text(json.dumps(entries))
 
+    libraries = gcc_library_flags()
+
     def run_one(unit: Unit) -> str:
-        findings = findings_of(PROGRAM, "--quiet", "-p", database, f"--checks={','.join(unit.checks)}", unit.main)
+        checks = f"--checks={','.join(unit.checks)}"
+        findings = findings_of(PROGRAM, "--quiet", "-p", database, *libraries, checks, unit.main)
         if not findings and key_of(unit, graph, tools) == keys[unit]:  # or it was edited meanwhile
             passes.put(keys[unit], "passed")
         return findings

@@ -1,6 +1,7 @@
 # When ./lab cannot install what a command needs: what is missing, and every route that works on this
 # system, the shortest first.
 # shellcheck shell=bash
+# shellcheck disable=SC2154  # way.sh sets $unavailable
 
 micromamba_page=https://mamba.readthedocs.io/en/latest/installation/micromamba-installation.html
 
@@ -26,22 +27,16 @@ release_page() { # prints nothing unless book.toml names the repository
   sed -n 's|^git-repository-url *= *"\(.*[^/]\)/*".*|\1/releases|p' "$LAB_ROOT/book.toml" 2>/dev/null
 }
 
-advise_conda() { # advise_conda SET...
-  # shellcheck disable=SC2046  # a list of names
-  [ -z "$(missing_rows $(outside_toolchain "$@"))" ] || return 0
-  if ! find_conda; then
-    mend+=("- Install micromamba, a single file that needs no root. ./lab then gets the rest from conda-forge:"
-      "    $micromamba_page")
-    path_suits_conda || mend+=("  Also move this folder to a path without spaces, which that compiler needs.")
-  else
-    mend+=("- Move this folder to a path without spaces. ./lab then gets all of this from conda-forge.")
-  fi
+advise_installer() { # the installer needs a Python, and is enough if conda-forge has everything else
+  [ "$(grep -vc '^installer ' <<<"${unavailable%$'\n'}")" = 0 ] || return 0
+  mend+=("- Install micromamba, a single file that needs no root. ./lab then gets the rest from conda-forge:"
+    "    $micromamba_page")
 }
 
 advise_packages() { # advise_packages ROWS
   if ! have_apt; then
     mend+=("- Install the missing packages with this system's package manager, where their names may differ.")
-  elif [ -z "${apt_lacks:-}" ]; then
+  elif ! may_use_apt; then
     mend+=("- Ask an administrator to run:" "    $(apt_command "$1")")
   fi
 }
@@ -63,12 +58,11 @@ advise() { # advise SET...: fills $mend
   if [ "$(uname -s)" != Linux ]; then
     mend+=("The course is tested only on Linux. On this system, use the container:")
   else
-    # shellcheck disable=SC2046  # a list of names
-    rows=$(missing_rows $(system_sets "$@"))
+    rows=${unavailable%$'\n'}
     mend+=("Missing or too old, by their Debian names:")
     while IFS= read -r line; do mend+=("$line"); done < <(readable_names "$rows")
     mend+=("Do one of these, then run the command again:")
-    advise_conda "$@"
+    advise_installer
     advise_packages "$rows"
     advise_tarball "$@"
   fi

@@ -8,13 +8,6 @@ link_for_editors() {
   [ -e "$link" ] || [ -L "$link" ] || ln -s build/release/compile_commands.json "$link"
 }
 
-has_toolchain() { [ -f "$LAB_HOME/stamp/environment" ] && [ -d "$LAB_HOME/toolchain/bin" ]; }
-
-use_toolchain() { # the one from conda-forge, if toolchain.sh has made it
-  has_toolchain || return 0
-  export PATH="$LAB_HOME/toolchain/bin:$PATH" CMAKE_PREFIX_PATH="$LAB_HOME/toolchain" CXX="$LAB_HOME/toolchain/bin/g++"
-}
-
 # In kB: what the system has available, or the limit of this process's cgroup or of one above it if that is less.
 available_memory() {
   local group
@@ -43,12 +36,16 @@ forget_configurations() {
     -delete 2>/dev/null
 }
 
-is_configured() { # for this folder, and with a compiler that still exists
+cached() { sed -n "s/^$1:[A-Z]*=//p" "$LAB_BUILD/CMakeCache.txt" 2>/dev/null; } # cached VARIABLE
+
+is_configured() { # for this folder, and with a compiler and a CMake that still exist and are new enough
   [ -f "$LAB_BUILD/build.ninja" ] || return 1
-  local compiler folder
-  compiler=$(sed -n 's/^CMAKE_CXX_COMPILER:[A-Z]*=//p' "$LAB_BUILD/CMakeCache.txt" 2>/dev/null)
-  folder=$(sed -n 's/^CMAKE_HOME_DIRECTORY:INTERNAL=//p' "$LAB_BUILD/CMakeCache.txt" 2>/dev/null)
-  [ -z "$folder" ] || { [ "$folder" -ef "$LAB_ROOT" ] && command -v "$compiler" >/dev/null; }
+  local folder
+  folder=$(cached CMAKE_HOME_DIRECTORY)
+  [ -z "$folder" ] || {
+    [ "$folder" -ef "$LAB_ROOT" ] && is_new_enough g++ "$(cached CMAKE_CXX_COMPILER)" &&
+      is_new_enough cmake "$(cached CMAKE_COMMAND)"
+  }
 }
 
 configure() {

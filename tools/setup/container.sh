@@ -82,17 +82,19 @@ build_image() { # build_image SET...
 ensure_image() { # ensure_image SET...
   local made_of set lacks=
   made_of=$(cd "$LAB_ROOT/tools/setup" &&
-    checksum ../../Dockerfile image.sh say.sh packages.sh packages.txt)
+    checksum ../../Dockerfile {image,say,path,packages,conda}.sh {packages,conda}.txt)
   read_image
   for set in "$@"; do
     case " book build exercise grade $image_sets $lacks " in *" $set "*) ;; *) lacks="$lacks $set" ;; esac
   done
   [ "$image_made_of" = "$made_of" ] && [ -z "$lacks" ] && return 0
-  say "The packages go into a Docker image, $image: 1 GB on disk, 2 GB with the book's playgrounds."
+  say "Debian's packages go into a Docker image, $image: 1 GB on disk with the book's playgrounds."
+  say "The compiler, Python and Node then go from conda-forge into a volume: 360 MB to download, 2 GB on disk."
   say "  ($because)"
   [ -z "$(release_page)" ] ||
     say "A release's image needs no compiling, but checks C++ answers only in the book's pages: $(release_page)"
   ask "Build it?" || fail "nothing was installed." "Run the command again when you are ready."
+  LAB_YES=1 # the question has covered what ./lab installs in the container
   # shellcheck disable=SC2086  # lists of names
   step "Building the image $image" build_image $image_sets $lacks ||
     fail "the image could not be built." \
@@ -166,8 +168,8 @@ remove_container() {
 # A container that is in use cannot change to a new image, so it gets the packages itself, until it ends.
 add_packages() { # add_packages SET...
   local missing
-  missing=$(docker exec --user root --env "LAB_ROOT=$seen_at" "$container" \
-    bash -c '. "$LAB_ROOT/tools/setup/packages.sh" && missing_rows "$@"' bash "$@" | awk '{ printf " %s", $2 }')
+  missing=$(docker exec --user root "$container" bash "$seen_at/tools/setup/image.sh" --list "$@" |
+    awk '{ printf " %s", $2 }')
   [ -n "$missing" ] || return 0
   say "Debian packages to install in the running container:$missing"
   ask "Install them?" || fail "nothing was installed." "Run the command again when you are ready."
@@ -222,7 +224,7 @@ visit() { # visit COMMAND ARGUMENTS...: runs it in the container, returns its st
   trap 'pass_on HUP' HUP
   exec 3<&0 # in the background standard input would be lost
   docker exec "${flags[@]}" --user "$owner" --workdir "$place" "$container" \
-    bash -c 'echo $$ >"/tmp/lab-$0" && exec bash '"$seen_at"'/lab --native "$@"' \
+    bash -c 'echo $$ >"/tmp/lab-$0" && exec bash '"$seen_at/lab --native ${LAB_YES:+--yes}"' "$@"' \
     "$$" "${arguments[@]}" <&3 &
   wait $!
   status=$?
@@ -259,7 +261,7 @@ go_into_container() { # go_into_container COMMAND ARGUMENTS...
     container_runs || start_container
   else
     # shellcheck disable=SC2046  # a list of names
-    ensure_container $(sets_of "$@") $(optional_sets_of "$@")
+    ensure_container $(sets_of "$@")
   fi
   visiting=$1
   : >"$visitors/$$"

@@ -12,31 +12,43 @@ doctor_system() {
   told found "build jobs" "$CMAKE_BUILD_PARALLEL_LEVEL: one per core and gigabyte, or CMAKE_BUILD_PARALLEL_LEVEL"
 }
 
+# The version that ./lab uses and where it is. For a copy from conda-forge, also what the reader's own shell has.
+# shellcheck disable=SC2154  # lab sets $own_path
+doctor_versions() {
+  local name path own
+  printf '\nCompilers and interpreters\n'
+  for name in g++ cmake python3 node mdbook clang-22; do
+    path=$(command -v "$(program_for "$name")")
+    own=$(PATH=$own_path CXX=$own_compiler && version_of "$(program_for "$name")")
+    if [ -z "$path" ] || ! is_new_enough "$name"; then
+      told missing "$name $(minimum_of "$name")" "${own:+your PATH has $own, at $path}"
+    elif [[ $path == "$LAB_HOME"/conda/* ]]; then
+      told found "$name $(version_of "$path")" "from conda-forge, at ${path#"$LAB_ROOT"/}; your PATH has ${own:-none}"
+    else
+      told found "$name $(version_of "$path")" "from your PATH, at $path"
+    fi
+  done
+}
+
+# shellcheck disable=SC2154  # way.sh sets the lists
 doctor_set() { # doctor_set SET USED_BY COMMAND
-  local missing names state why
+  local names state why
   printf '\n%s: for %s\n' "$1" "$2"
-  if [ -z "$(system_sets "$1")" ]; then
-    state=found
-    [ -z "$(outdated_environments "$1")" ] || state="not yet"
-    told "$state" .lab/toolchain "from conda-forge: tools/setup/$(environment_of "$1").yml"
-    [ "$state" != found ] || return 0
-  else
-    missing=$(missing_rows "$1")
-    rows_of "$1" | while read -r _ names _ why; do
-      case $missing in *"$1 $names "*) state=missing ;; *) state=found ;; esac
-      told "$state" "$names" "$why"
-    done
-    [ -n "$missing" ] || return 0
-  fi
-  if [ -z "$(system_sets "$1")" ] || may_use_apt; then printf '  to fix that: %s\n' "$3"; fi
-  case $1 in book | build) trouble=1 ;; esac
+  sort_rows "$1"
+  rows_of "$1" | while read -r _ names _ why; do
+    case $from_apt$from_conda$unavailable in *"$1 $names "*) state=missing ;; *) state=found ;; esac
+    ! is_installed_from_conda "$names" || why="$why (conda-forge)"
+    told "$state" "$names" "$why"
+  done
+  [ -n "$from_apt$from_conda$unavailable" ] || return 0
+  [ -n "$unavailable" ] || printf '  to fix that: %s\n' "$3"
+  case $1 in book | build | web) trouble=1 ;; esac
 }
 
 doctor_tools() {
   printf '\nIn this folder\n'
   local file
-  for file in .lab/python/bin/mdbook .lab/node/bin/node node_modules/.package-lock.json \
-    build/release/tools/lab/lab; do
+  for file in node_modules/.package-lock.json build/release/tools/lab/lab; do
     if [ -e "$LAB_ROOT/$file" ]; then
       told found "$file" ""
     else
@@ -70,6 +82,7 @@ doctor_container() {
 }
 
 doctor_packages() {
+  doctor_versions
   doctor_set book "./lab up, ./lab book" "./lab up installs it"
   doctor_set build "./lab up, sim, replay, hunt and everything else" "./lab up installs it"
   doctor_set exercise "./lab exercise" "./lab exercise list installs it"
@@ -88,7 +101,7 @@ doctor_packages() {
   doctor_set firewall "the silent partition of ./lab test real" "./lab test real installs it"
   doctor_set clang "./lab test unit, threads, fuzz" "./lab test unit installs it"
   doctor_set style "./lab fmt, tidy" "./lab tidy installs it"
-  doctor_set web "the playgrounds and editors" "./lab book build installs it"
+  doctor_set web "the playgrounds and editors" "./lab up installs it"
   doctor_set package "./lab package" "./lab package installs it"
   doctor_set browser "./lab test browser" "./lab test browser installs it"
   doctor_tools
@@ -101,7 +114,7 @@ doctor() {
   choose_way up
   printf '\nWhere ./lab up runs\n'
   case $way in
-    native | apt | conda) told found "on this machine" "$because" ;;
+    native) told found "on this machine" "$because" ;;
     container) told found "through a container" "$because" ;;
     *) told missing "neither here nor in a container" "$because" ;;
   esac
@@ -111,7 +124,7 @@ doctor() {
     printf '\nAll that ./lab up needs is in the container, or will be.\n'
   elif [ "$way" = neither ]; then
     # shellcheck disable=SC2046  # a list of names
-    advise $(sets_of up)
+    find_missing $(sets_of up) && advise $(sets_of up)
     printf '%s\n' '' './lab up cannot install what it needs here.' "${mend[@]}"
     return 1
   elif [ -n "$trouble" ]; then

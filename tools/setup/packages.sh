@@ -26,8 +26,6 @@ load_installed() {
   installed=$(printf '\n'
     dpkg-query -W -f='${db:Status-Abbrev}|${Package}|${Version}\n' $(printf '%s\n' "$1" | names_in) 2>/dev/null |
       sed -n 's/^ii *|\([^|]*\)|/\1 /p')
-  # The set `web` needs one version of LLVM throughout, so a clang 21 that was installed for other work does not count.
-  case $installed in *libclang-rt-21-dev-wasm32*) ;; *) installed=$(sed '/^[^ ]*-21[ -]/d' <<<"$installed") ;; esac
 }
 
 # Fills $candidates in the same form, for each package of packages.txt that apt can install. It asks for all of them at
@@ -63,45 +61,39 @@ ${name%%>=*} "}
 
 candidate_of() { first_fitting "$1" "${candidates:-}"; } # after load_candidates
 
-has_toml() { python3 -c 'import tomllib' 2>/dev/null; } # Python 3.11, which ./lab exercise needs
-
-has_venv() { python3 -c 'import ensurepip' 2>/dev/null; }
-
 has_postgres() { command -v initdb >/dev/null || compgen -G '/usr/lib/postgresql/*/bin/initdb' >/dev/null; }
 
 has_java() { java --version 2>/dev/null | awk 'NR == 1 { fits = $2 + 0 >= 17 } END { exit !fits }'; }
 
-has_cmake() {
-  cmake --version 2>/dev/null | awk -F '[ .]' 'NR == 1 { fits = $3 * 100 + $4 >= 325 } END { exit !fits }'
-}
-
-# found_headers ROWS: those of their headers that the compiler finds. Older ones have no <expected>, or an empty one.
+# found_headers ROWS: those of their headers that the compiler finds.
 found_headers() {
-  printf '%s\n' "$1" | awk 'BEGIN { print "#include <version>" } $3 ~ /^</ {
-    print "#if " ($3 == "<expected>" ? "__cpp_lib_expected" : "__has_include(" $3 ")")
-    print "\"" $3 "\"\n#endif" }' | ${CXX:-c++} -std=c++23 -E -P -x c++ - 2>/dev/null
+  printf '%s\n' "$1" | awk '$3 ~ /^</ { print "#if __has_include(" $3 ")\n\"" $3 "\"\n#endif" }' |
+    "$(program_for g++)" -E -P -x c++ - 2>/dev/null
 }
 
 passes() { # passes PROBE HEADERS
   case $1 in
     -) ! have_apt ;;
     \<*) case $2 in *"$1"*) return 0 ;; *) return 1 ;; esac ;;
-    /*) [ -e "$1" ] ;;
     *'()') "${1%'()'}" ;;
     *) command -v "$1" >/dev/null 2>&1 ;;
   esac
 }
 
-# missing_rows SET...: the lines of packages.txt that dpkg does not list and whose probe fails.
-missing_rows() {
-  local set names probe why rows headers='' installed=''
-  rows=$(rows_of "$@")
-  [ -n "$rows" ] || return 0
-  have_apt && load_installed "$rows"
-  printf '%s\n' "$rows" | while read -r set names probe why; do
-    first_fitting "$names" "$installed" >/dev/null && continue
-    case $headers$probe in \<*) headers=" $(found_headers "$rows")" ;; esac
-    passes "$probe" "$headers" || printf '%s %s %s %s\n' "$set" "$names" "$probe" "$why"
+# missing_among ROWS: those that dpkg does not list and whose probe fails.
+missing_among() {
+  local set names probe why headers='' installed=''
+  [ -n "$1" ] || return 0
+  have_apt && load_installed "$1"
+  printf '%s\n' "$1" | while read -r set names probe why; do
+    if [ "$probe" = version ]; then
+      is_new_enough "${names%>=*}" && continue
+    else
+      [ -z "$names" ] || first_fitting "$names" "$installed" >/dev/null && continue
+      case $headers$probe in \<*) headers=" $(found_headers "$1")" ;; esac
+      passes "$probe" "$headers" && continue
+    fi
+    printf '%s %s %s %s\n' "$set" "$names" "$probe" "$why"
   done
 }
 
@@ -121,10 +113,9 @@ disable_prometheus() {
     bash -c 'update-rc.d prometheus disable && invoke-rc.d prometheus stop'
 }
 
-# install_packages SET...: these sets, with $as_root.
+# install_packages ROWS: these lines of packages.txt, with $as_root.
 install_packages() {
-  local rows packages='' count=0 set names rest
-  rows=$(missing_rows "$@")
+  local rows=$1 packages='' count=0 set names rest
   [ -n "$rows" ] || return 0
   while read -r set names rest; do
     packages="$packages $(candidate_of "$names")"
@@ -133,7 +124,7 @@ install_packages() {
 $rows
 ROWS
   # shellcheck disable=SC2086  # a list of names
-  step "Installing $count packages for: $*" apt_install $packages ||
+  step "Installing $count packages with apt" apt_install $packages ||
     fail "the packages could not be installed." \
       "If the network was down, run the command again; it continues where it stopped." \
       "Full log: $LAB_HOME/log/setup.log"

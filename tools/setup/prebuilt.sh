@@ -3,8 +3,6 @@
 
 is_prebuilt() { [ -f "$LAB_BUILD/PREBUILT" ]; }
 
-has_typescript() { [ "$(node -p 'Boolean(process.features.typescript)' 2>/dev/null)" = true ]; }
-
 needs_checkout() { # needs_checkout WHAT
   fail "$1 needs a source checkout with a compiler; this is a prebuilt release." \
     "Clone the repository and run the same command there."
@@ -20,13 +18,13 @@ require_working_programs() {
 }
 
 require_python() { # require_python WHAT
-  has_toml || fail "$1 needs Python 3.11 or newer, as python3 on the PATH." \
-    "On Debian: sudo apt-get install python3. The editors in the book work without it."
+  is_new_enough python3 || fail "$1 needs Python $(minimum_of python3) or newer, as python3 on the PATH." \
+    "Get it from https://www.python.org/downloads/ or conda-forge. The editors in the book work without it."
 }
 
 require_node() {
-  has_typescript || fail "TypeScript needs Node 22.18 or newer, as node on the PATH." \
-    "Debian's is older, so get it from https://nodejs.org. The editors in the book work without it."
+  is_new_enough node || fail "TypeScript needs Node $(minimum_of node) or newer, as node on the PATH." \
+    "Get it from https://nodejs.org. The editors in the book work without it."
 }
 
 require_prometheus() {
@@ -55,9 +53,7 @@ prepare_prebuilt() { # prepare_prebuilt COMMAND ARGUMENTS...
   done
   ! needs_node "$@" || require_node
   require_working_programs
-  # tools/book/serve expects mdBook here.
-  mkdir -p "$LAB_HOME/python/bin"
-  [ -x "$LAB_HOME/python/bin/mdbook" ] || ln -sf ../../../build/release/runtime/mdbook "$LAB_HOME/python/bin/"
+  PATH=$LAB_BUILD/runtime:$PATH # for mdBook
 }
 
 report_optional() { # report_optional NAME USE CHECK...
@@ -70,7 +66,7 @@ doctor_prebuilt() {
   require_working_programs
   printf 'This is a prebuilt release (%s).\n\nOptional\n' "$(cat "$LAB_BUILD/PREBUILT")"
   report_optional curl "for the requests in the book" command -v curl
-  report_optional "Python 3.11 or newer" "for ./lab exercise, --mine and --open" has_toml
-  report_optional "Node 22.18 or newer" "for answers in TypeScript" has_typescript
+  report_optional "Python $(minimum_of python3) or newer" "for ./lab exercise, --mine and --open" is_new_enough python3
+  report_optional "Node $(minimum_of node) or newer" "for answers in TypeScript" is_new_enough node
   printf '\nAll that ./lab up needs is here.\n'
 }

@@ -1,7 +1,7 @@
 # The set-up of one command: what it lacks is installed, fetched and built. When nothing is lacking,
 # no other ./lab is waited for.
 # shellcheck shell=bash
-# shellcheck disable=SC2046,SC2086,SC2154  # lists of names; way.sh sets $way and $because, advise $mend
+# shellcheck disable=SC2046,SC2086,SC2154  # lists of names; way.sh sets $way and what is missing, advise $mend
 
 npm_of() { # npm_of COMMAND ARGUMENTS...: what it needs from npm
   case "$1 ${2:-}" in test* | 'book check') echo tests ;; *) echo readers ;; esac
@@ -16,18 +16,27 @@ configures_only() { # what is built depends on the exercise
 
 builds_nothing() { [ -z "$(targets_of "$@")" ]; }
 
-sets_to_install() { # sets_to_install COMMAND ARGUMENTS...
-  sets_of "$@"
-  if { [ "$way" = conda ] && find_conda; } || { [ "$1 $way" = 'up apt' ] && apt_has web; }; then
-    optional_sets_of "$@"
-  fi
+# The tools of release 0.11.0. The builds remember them, and its compilers too.
+earlier_tools() {
+  local path
+  for path in "$LAB_HOME"/{python,node,toolchain,rattler,page-python} "$LAB_ROOT"/{src,book}/web/clang/sysroot.gzip; do
+    [ ! -e "$path" ] || echo "$path"
+  done
+}
+
+remove_earlier_tools() {
+  local path
+  [ -n "$(earlier_tools)" ] || return 0
+  forget_configurations
+  earlier_tools | while IFS= read -r path; do rm -rf "$path"; done
 }
 
 is_set_up() { # is_set_up COMMAND ARGUMENTS...
   local sets name
-  sets=$(sets_to_install "$@" | tr '\n' ' ')
-  case $way in apt | neither) return 1 ;; conda) [ -z "$(outdated_environments $sets)" ] || return 1 ;; esac
-  case " $sets" in *' book '*) has_python_tools && has_npm "$(npm_of "$@")" && has_mermaid || return 1 ;; esac
+  sets=$(sets_of "$@" | tr '\n' ' ')
+  [ "$way" = native ] && [ -z "$from_apt$from_conda$(earlier_tools)" ] || return 1
+  case " $sets" in *' book '*) has_npm "$(npm_of "$@")" && has_mermaid || return 1 ;; esac
+  case " $sets" in *' web '*) has_googletest_sources || return 1 ;; esac
   for name in $(environments_of $sets); do has_environment "$name" || return 1; done
   case " $sets" in *' nats '*) has_nats || return 1 ;; esac
   if configures_only "$@"; then is_configured; return; fi
@@ -36,31 +45,24 @@ is_set_up() { # is_set_up COMMAND ARGUMENTS...
 
 set_up() { # set_up COMMAND ARGUMENTS...
   local sets name
-  sets=$(sets_to_install "$@" | tr '\n' ' ')
+  sets=$(sets_of "$@" | tr '\n' ' ')
   if [ "$way" = neither ]; then
     advise $sets
     fail "this command cannot run here: $because." "${mend[@]}"
   fi
   lock_setup
-  if [ "$way" = conda ] || has_toolchain; then ensure_toolchain $sets; fi
-  if [ "$1 $way" = 'up apt' ] && wants_book "$@" && ! apt_has web; then
-    say "This release has no packages for compiling to WebAssembly, so the book will lack its playgrounds and editors."
-    say "With Docker, this command builds them: ./lab book build --container"
-  fi
-  plan_packages $(system_sets $sets)
-  case " $sets" in
-    *' book '*)
-      install_packages $(system_sets book)
-      use_system_certificates # they may have been installed just now
-      ensure_python_tools
-      ensure_npm "$(npm_of "$@")"
-      ;;
-  esac
+  use_conda_folders # another ./lab may have installed something while this one waited
+  find_missing $sets
+  ask_to_install $sets
+  remove_earlier_tools
+  has_toolchain || [[ $from_conda != *" g++>="* ]] || forget_configurations
+  case " $sets" in *' book '*) install_missing installer book; ensure_npm "$(npm_of "$@")" ;; esac
   [ "$1" != up ] || nothing_to_build $(targets_of "$@") || serve_book_early "$@"
   if [ "$1" = up ] && wants_book "$@"; then # so that ./lab test works offline; the book does not need them
     has_npm tests || fetch_npm tests || say "./lab test will try that again."
   fi
-  install_packages $(system_sets $sets)
+  install_missing installer $sets
+  case " $sets" in *' web '*) ensure_googletest_sources ;; esac
   for name in $(environments_of $sets); do ensure_environment "$name"; done
   case " $sets" in *' nats '*) ensure_nats ;; esac
   if configures_only "$@"; then

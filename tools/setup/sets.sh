@@ -103,7 +103,7 @@ sets_of() {
   case "$command $* " in replay*' --open '* | maelstrom*' --open '* | 'maelstrom open '*) echo book ;; esac
   ! needs_node "$command" "$@" || echo book # which has Node
   case $command in
-    up) if wants_book up "$@"; then echo book build exercise; else echo build exercise; fi ;;
+    up) if wants_book up "$@"; then echo book build exercise web; else echo build exercise; fi ;;
     exercise)
       case ${1:-} in
         check) echo build exercise ;;
@@ -151,10 +151,6 @@ sets_of() {
     *) echo build ;;
   esac
 }
-
-# optional_sets_of COMMAND ARGUMENTS...: the playgrounds' compiler. The command runs without it, so it is only added
-# where it can be installed.
-optional_sets_of() { [ "$1" != up ] || ! wants_book "$@" || echo web; }
 
 # targets_of COMMAND ARGUMENTS...: what Ninja must have built before the command runs. The lab program builds the rest,
 # so that `up` can start with whatever the reader is waiting for.

@@ -1,9 +1,7 @@
-# Which way a command goes: on this machine (with what is there, with packages from apt, or with the
-# toolchain from conda-forge), in a container, or, where none of these is possible, the book alone.
+# Which way a command goes: on this machine, with what is missing from apt or conda-forge; in a container; or, where
+# neither is possible, the book alone.
 # shellcheck shell=bash
-# shellcheck disable=SC2046,SC2086,SC2154  # lists of names; container.sh sets $container, find_conda $conda
-
-is_debian() { have_apt && [ "$(sed -n 's/^ID=//p' /etc/os-release 2>/dev/null)" = debian ]; }
+# shellcheck disable=SC2046,SC2086,SC2154  # lists of names; container.sh sets $container
 
 may_install() { # root's rights are here, or can be asked for
   [ "$(id -u)" -eq 0 ] && return 0
@@ -13,21 +11,59 @@ may_install() { # root's rights are here, or can be asked for
   case " $(id -Gn) " in *' sudo '* | *' wheel '* | *' admin '*) return 0 ;; *) return 1 ;; esac
 }
 
-may_use_apt() { have_apt && [ -z "${apt_lacks:-}${sudo_failed:-}" ] && may_install; }
+may_use_apt() {
+  [ -n "${has_rights:-}" ] || if have_apt && may_install; then has_rights=yes; else has_rights=no; fi
+  [ "$has_rights" = yes ]
+}
 
-# Asks the package lists as they are, so a release that is too old costs no password and no download. A package that
-# they don't have proves nothing, because a new installation has no lists: apt_supplies decides after updating them.
-apt_may_suffice() { # apt_may_suffice ROWS
-  local names
-  have_apt && [ -z "${apt_lacks:-}" ] || return 1
-  load_candidates
-  while read -r _ names _; do
-    case $names in *'>='*) ;; *) continue ;; esac
-    if ! candidate_of "$names" >/dev/null && candidate_of "${names%>=*}" >/dev/null; then
-      apt_lacks="${apt_lacks:-} ${names##*|}"
-    fi
+# Until read_package_lists has run, every package is assumed to exist, because a new installation has no lists.
+apt_can_install() { # apt_can_install NAMES PROBE
+  [ "$2" != version ] && may_use_apt && { [ -z "${has_lists:-}" ] || candidate_of "$1" >/dev/null; }
+}
+
+conda_can_install() { # conda_can_install NAMES
+  local folder megabytes packages
+  conda_line "$1" || return 1
+  case $folder in toolchain | clang) [ "$(uname -s)" = Linux ] || return 1 ;; esac
+  [ "${1%%>*}" != python3-venv ] || find_micromamba >/dev/null
+}
+
+needs_toolchain() { # needs_toolchain ROWS, which are missing
+  local names probe
+  while read -r _ names probe _; do
+    if [ -n "$names" ] && is_in_toolchain "$names" && ! apt_can_install "$names" "$probe"; then return 0; fi
   done <<<"$1"
-  [ -z "${apt_lacks:-}" ]
+  return 1
+}
+
+sort_rows() { # sort_rows SET...
+  local rows='' missing set names probe why
+  from_apt='' from_conda='' unavailable=''
+  while read -r set names probe why; do
+    [ -z "$names" ] || is_installed_from_conda "$names" || rows+="$set $names $probe $why"$'\n'
+  done <<<"$(rows_of "$@")"
+  missing=$(missing_among "$rows")
+  local uses_toolchain=''
+  if has_toolchain || needs_toolchain "$missing"; then uses_toolchain=1; fi
+  while read -r set names probe why; do
+    local row="$set $names $probe $why"$'\n' source=unavailable
+    if [ -n "$uses_toolchain" ] && is_in_toolchain "$names"; then
+      ! conda_can_install "$names" || source=from_conda
+    elif [ -z "$names" ] || [[ $missing != *"$set $names "* ]]; then
+      continue
+    elif apt_can_install "$names" "$probe"; then
+      source=from_apt
+    elif conda_can_install "$names"; then
+      source=from_conda
+    fi
+    printf -v "$source" %s%s "${!source}" "$row"
+  done <<<"$rows"
+}
+
+# Sorts the lines of packages.txt that are still to be installed into $from_apt, $from_conda and $unavailable.
+find_missing() { # find_missing SET...
+  sort_rows "$@"
+  [ -z "$from_conda" ] || sort_rows installer "$@"
 }
 
 # What runs is asked of the program as it was when it was started: nothing is built for that.
@@ -39,14 +75,6 @@ looks_only() { # looks_only COMMAND
   esac
 }
 
-system_sets() { # system_sets SET...: those that the system has to supply
-  if has_toolchain || [ "${way:-}" = conda ]; then outside_toolchain "$@"; else echo "$@"; fi
-}
-
-may_use_conda() { # may_use_conda SET...
-  [ "$(uname -s)" = Linux ] && path_suits_conda && find_conda && [ -z "$(missing_rows $(outside_toolchain "$@"))" ]
-}
-
 may_use_container() { [ "$LAB_WAY" != native ] && engine_answers; }
 
 # The data of a folder that has only ever run in a container is in that container's volumes.
@@ -56,8 +84,10 @@ lives_in_container() {
 }
 
 why_not_here() {
-  if [ -n "${apt_lacks:-}" ]; then
-    echo "this release has no package for$apt_lacks"
+  if [ "$(uname -s)" != Linux ]; then
+    echo "this is not Linux"
+  elif may_use_apt; then
+    echo "this release lacks packages"
   elif have_apt; then
     echo "packages cannot be installed without root or sudo"
   else
@@ -65,48 +95,33 @@ why_not_here() {
   fi
 }
 
-# Sets $way to native, apt, conda, container or neither, and $because to the reason.
+# Sets $way to native, container or neither, and $because to the reason.
 # shellcheck disable=SC2034  # lab and container.sh use them
 choose_way() { # choose_way COMMAND ARGUMENTS...
-  local sets missing
-  way=''
+  way=container from_apt=''
   if [ "$LAB_WAY" = container ]; then
-    way=container because="--container says so"
+    because="--container says so"
   elif [ -z "$LAB_WAY" ] && container_runs; then
-    way=container because="this folder's container is running"
+    because="this folder's container is running"
   elif looks_only "$1" && [ -x "$LAB_PROGRAM" ]; then
     way=native because="this folder was set up without a container"
-  fi
-  [ -z "$way" ] || return 0
-  sets=$(sets_of "$@")
-  missing=$(missing_rows $(system_sets $sets))
-  if [ -z "$missing" ] && has_toolchain; then
-    way=conda because="this folder has its own toolchain from conda-forge"
-  elif [ -z "$missing" ] && is_debian; then
-    way=native because="all the packages are installed here"
-  elif is_debian && may_use_apt; then
-    way=apt because="this is Debian, and packages may be installed"
   elif lives_in_container; then
-    way=container because="this folder has used a container before"
-  elif [ -z "$missing" ] && { [ "$(uname -s)" = Linux ] || ! may_use_container; }; then
-    way=native because="this system has all that is needed"
-  elif apt_may_suffice "$missing" && may_use_apt; then
-    way=apt because="this is Ubuntu or another relative of Debian, and packages may be installed"
-  elif may_use_conda $sets; then
-    way=conda because="$(why_not_here); ${conda##*/} installs a toolchain into this folder"
+    because="this folder has used a container before"
+  elif [ "$(uname -s)" != Linux ] && may_use_container; then
+    because="this is not Linux; a Docker engine answers"
+  elif find_missing $(sets_of "$@") && [ -z "$unavailable" ]; then
+    way=native because="all that it needs is installed"
+    [ -z "$from_apt$from_conda" ] || because="what is missing can be installed"
   elif may_use_container; then
-    way=container because="$(why_not_here); a Docker engine answers"
+    because="$(why_not_here); a Docker engine answers"
   else
     way=neither because=$(why_not_here)
   fi
 }
 
-# With no way there is still the book, for which Python is enough.
+# With no way there is still the book, for which the installer is enough.
 only_the_book() { # only_the_book COMMAND ARGUMENTS...
-  [ "$way" = neither ] && [ -z "$LAB_WAY" ] || return 1
-  local python=''
-  find_python
-  "$python" -c '' 2>/dev/null || return 1
+  [ "$way" = neither ] && [ -z "$LAB_WAY" ] && has_installer_python || return 1
   case "$1 ${2:-}" in
     up*) wants_book "$@" ;;
     'book serve' | 'book build') return 0 ;;
@@ -130,7 +145,9 @@ book_alone() { # book_alone COMMAND ARGUMENTS...
       ;;
   esac
   lock_setup
-  ensure_python_tools
+  find_missing book
+  ask_to_install book
+  install_missing installer book
   ensure_npm readers
   unlock_setup
   trap - EXIT INT TERM HUP

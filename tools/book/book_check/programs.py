@@ -1,14 +1,8 @@
 """Finds mdBook and Node: what ./lab has installed comes first, then what is on the PATH."""
 
-import os
-import re
 import shutil
-import subprocess
 from dataclasses import dataclass
 from pathlib import Path
-
-MDBOOK = "0.5.4"
-NODE_AT_LEAST = (22, 12)  # what jsdom and Mermaid ask for
 
 
 class Missing(Exception):
@@ -29,36 +23,12 @@ def find(root: Path) -> Programs:
             raise Missing(
                 f"node_modules has no {package}: run npm ci, or ./lab test, which does it"
             )
-    return Programs(_mdbook(root), _node(root), modules)
+    return Programs(_program(root, "mdbook"), _program(root, "node"), modules)
 
 
-def _mdbook(root: Path) -> str:
-    for candidate in _candidates(root, "mdbook"):
-        if _output(candidate, "--version").removeprefix("mdbook v") == MDBOOK:
-            return candidate
-    raise Missing(f"mdBook {MDBOOK} was not found: ./lab book build installs it")
-
-
-def _node(root: Path) -> str:
-    for candidate in _candidates(root, "node"):
-        version = re.match(r"v(\d+)\.(\d+)", _output(candidate, "--version"))
-        if version and (int(version[1]), int(version[2])) >= NODE_AT_LEAST:
-            return candidate
-    wanted = ".".join(map(str, NODE_AT_LEAST))
-    raise Missing(f"Node {wanted} or newer was not found: ./lab book build installs it")
-
-
-def _candidates(root: Path, program: str) -> list[str]:
-    installed = [root / ".lab/python/bin" / program, root / ".lab/node/bin" / program]
-    found = [str(path) for path in installed if os.access(path, os.X_OK)]
-    on_path = shutil.which(program)
-    return found + ([on_path] if on_path else [])
-
-
-def _output(program: str, *arguments: str) -> str:
-    try:
-        return subprocess.run(
-            [program, *arguments], capture_output=True, text=True, check=False
-        ).stdout.strip()
-    except OSError:
-        return ""
+def _program(root: Path, name: str) -> str:
+    """./lab has checked the versions, and a test that runs without ./lab still finds what it has installed."""
+    found = shutil.which(name, path=f"{root}/.lab/conda/{name}/bin") or shutil.which(name)
+    if not found:
+        raise Missing(f"{name} was not found: ./lab book build installs it")
+    return found

@@ -20,7 +20,7 @@ OLD = {
     "old.js": "export function untyped(x) { debugger; return x; }\n",
     "lib/old.cpp": "int OldName = 0;\n",
     "CMakeLists.txt": """
-        cmake_minimum_required(VERSION 3.25)
+        cmake_minimum_required(VERSION 4.4)
         project(small LANGUAGES CXX)
         set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
         file(GLOB sources lib/*.cpp)

@@ -23,7 +23,6 @@ function environmentOf(given: string[], memoryMib: number): string[] {
 
 /** Returns the problem if there is one. The script `run` describes the variables. */
 export function load(file: string, args: string[]): Program | string {
-  if (!("Suspending" in WebAssembly)) return `--go and --wasm need Node 24 or newer, but this is ${process.version}.`;
   const advice = "Build it with GOOS=wasip1 GOARCH=wasm, or for Rust's target wasm32-wasip1.";
   try {
     const bytes = readFileSync(file);

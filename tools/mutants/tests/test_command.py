@@ -15,7 +15,7 @@ int clamp(int number) {
 """
 FILES = {
     "CMakeLists.txt": """
-        cmake_minimum_required(VERSION 3.25)
+        cmake_minimum_required(VERSION 4.4)
         project(toy CXX)
         set(CMAKE_UNITY_BUILD ON)
         add_library(core examples/toy/core/clamp.cpp)

@@ -80,7 +80,7 @@ class Changed(Checkout):
         self.commit({
             "tools/test/parts.txt": "part a x\nrun echo --target a\npart b x\ntargets b\npart lost x\ntargets lost\n",
             "CMakeLists.txt": """
-                cmake_minimum_required(VERSION 3.25)
+                cmake_minimum_required(VERSION 4.4)
                 project(small LANGUAGES CXX)
                 add_library(library library.cpp)
                 target_include_directories(library PRIVATE include)

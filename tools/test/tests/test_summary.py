@@ -111,7 +111,7 @@ class Summary(Project):
         )
         for runner in (
             f'"{ROOT}/tests/run_unittest" sample',
-            f'"{ROOT}/.lab/node/bin/node" --test --test-reporter "{ROOT}/tests/report_skips.mjs" sample.mjs',
+            f'node --test --test-reporter "{ROOT}/tests/report_skips.mjs" sample.mjs',
         ):
             with self.subTest(runner):
                 (self.root / "tools/test/parts.txt").write_text(f"part some tests\nrun {runner}\n")

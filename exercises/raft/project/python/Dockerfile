@@ -1,5 +1,4 @@
-FROM debian:bookworm-slim
-RUN apt-get update && apt-get install --yes --no-install-recommends python3 && rm -rf /var/lib/apt/lists/*
+FROM python:3.15-slim
 RUN install -d -o 1000 /data
 WORKDIR /app
 COPY --chown=1000 . .

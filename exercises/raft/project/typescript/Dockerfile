@@ -1,4 +1,4 @@
-FROM node:24-slim
+FROM node:26-slim
 RUN install -d -o 1000 /data
 WORKDIR /app
 COPY --chown=1000 . .

@@ -1,6 +1,0 @@
-# What ./lab postgres adds to environment.yml.
-channels:
-  - conda-forge
-  - nodefaults
-dependencies:
-  - postgresql

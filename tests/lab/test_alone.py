@@ -17,7 +17,7 @@ class Alone(unittest.TestCase):
         self.addCleanup(folder.cleanup)
         setup = Path(folder.name) / "tools" / "setup"
         setup.mkdir(parents=True)
-        for name in ("alone", "build.sh", "say.sh"):
+        for name in ("alone", "build.sh", "path.sh", "say.sh"):
             shutil.copy(ROOT / "tools" / "setup" / name, setup)
         self.script = setup / "alone"
         self.lock = Path(folder.name) / ".lab" / "setup.lock"

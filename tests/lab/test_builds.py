@@ -41,7 +41,7 @@ class Builds(unittest.TestCase):
         self.build = self.root / "build/release"
         self.build.mkdir(parents=True)
         (self.build / "build.ninja").write_text(NINJA)
-        for name in ("alone", "build.sh", "say.sh"):
+        for name in ("alone", "build.sh", "path.sh", "say.sh"):
             (self.root / "tools/setup").mkdir(parents=True, exist_ok=True)
             shutil.copy(ROOT / "tools/setup" / name, self.root / "tools/setup")
         write_systems(

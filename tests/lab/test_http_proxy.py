@@ -48,7 +48,7 @@ class Proxy(Machine):
 
     def test_what_lab_starts_bypasses_it_and_keeps_the_readers_exceptions(self):
         self.environment["NO_PROXY"] = "example.org"
-        self.stub("python3", "true")
+        self.install("python3")
         self.stub("exercise", 'echo "$no_proxy"')
         (self.root / "tools/exercise").symlink_to(self.bin)
         done = self.lab("exercise", "list")

@@ -54,7 +54,7 @@ class WithoutEnsurepip(unittest.TestCase):
         configuration = self.make_archive()
         self.put("broken/ensurepip.py", "raise ImportError('not on this machine')\n")
         made = subprocess.run(
-            ["bash", "-c", '. "$LAB_ROOT/tools/setup/tools.sh"; make_environment "$HOME/made" python3'],
+            ["bash", "-c", '. "$LAB_ROOT/tools/setup/tools.sh"; make_environment "$HOME/made" /usr/bin/python3'],
             env=os.environ
             | {
                 "HOME": str(self.home),

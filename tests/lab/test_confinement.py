@@ -207,14 +207,15 @@ class Confinement(test_grade.Grading):
         self.hand_in("ann", CPP.solved())
         ninja = self.folder / "bin/ninja"  # lists the commands of each build, and then runs them
         listing = self.folder / "commands"
-        script = f'''"{shutil.which("ninja")}" "$@"'''
-        commands.write_files({"ninja": f'#!/bin/sh\n{script} -t commands >>"{listing}"\nexec {script}\n'}, ninja.parent)
+        real, build = shutil.which("ninja"), test_grade.build.BUILD
+        script = f'#!/bin/sh\n{real} -C "{build}" -t commands mine_{NAME} >>"{listing}" 2>&1\nexec {real} "$@"\n'
+        commands.write_files({"ninja": script}, ninja.parent)
         ninja.chmod(0o755)
         [row] = self.grade(NAME, "--seeds", "1", env=os.environ | {"PATH": f"{ninja.parent}:{os.environ['PATH']}"})
         self.assertEqual(row["result"], "passed")
         graded = [line for line in listing.read_text().splitlines() if re.search(r"/mine_\w+_code\.dir/", line)]
         self.assertTrue(graded)
-        launcher = str(test_grade.build.BUILD / LAUNCHER)
+        launcher = str(build / LAUNCHER)
         self.assertEqual([line for line in graded if shlex.split(line.removeprefix(": && "))[0] != launcher], [])
 
     def test_the_check_runs_and_quotes_nothing_that_an_answer_names(self):

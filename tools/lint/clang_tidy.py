@@ -86,9 +86,11 @@ def key_of(unit: Unit, graph: BuildGraph, tools: list[str]) -> str:
 
 def gcc_library_flags() -> list[str]:
     """By itself, clang would take the libraries of the GCC in /usr, which may be older than the build's."""
-    libgcc, sysroot = (subprocess.check_output([os.environ.get("CXX", "g++"), f"-print-{query}"], text=True).strip()
+    compiler = Path(os.environ.get("CXX", "g++"))
+    libgcc, sysroot = (subprocess.check_output([compiler, f"-print-{query}"], text=True).strip()
                        for query in ("libgcc-file-name", "sysroot"))
     flags = ["--no-default-config", f"--gcc-install-dir={Path(libgcc).parent}", f"--sysroot={sysroot}/"]
+    flags += [f"-idirafter{compiler.parent.parent}/include"] if compiler.parent.name else []  # conda-forge's libraries
     return [f"--extra-arg={flag}" for flag in flags]
 
 

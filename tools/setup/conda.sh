@@ -76,7 +76,8 @@ install_conda_folder() { # install_conda_folder FOLDER LINES: adds that folder's
 }
 
 install_from_conda() { # install_from_conda ROWS
-  local lines name
+  local lines folders name
   lines=$(conda_lines "$1")
-  for name in $(awk '!seen[$1]++ { print $1 }' <<<"$lines"); do install_conda_folder "$name" "$lines"; done
+  folders=$(awk '!seen[$1]++ { print $1 }' <<<"$lines")
+  for name in $folders; do install_conda_folder "$name" "$lines"; done
 }

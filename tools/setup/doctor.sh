@@ -19,7 +19,7 @@ doctor_versions() {
   printf '\nCompilers and interpreters\n'
   for name in g++ cmake python3 node mdbook clang-22; do
     path=$(command -v "$(program_for "$name")")
-    own=$(PATH=$own_path CXX=$own_compiler && version_of "$(program_for "$name")")
+    own=$(PATH=$own_path version_of "$(CXX=$own_compiler program_for "$name")")
     if [ -z "$path" ] || ! is_new_enough "$name"; then
       told missing "$name $(minimum_of "$name")" "${own:+your PATH has $own, at $path}"
     elif [[ $path == "$LAB_HOME"/conda/* ]]; then

@@ -52,9 +52,9 @@ async def install(folder: Path, cache: Path, packages: list[str]) -> None:
 
 
 def escape_spaces_for_gcc(folder: Path) -> None:
-    """GCC's specs file has the folder's path in the flags for the linker, where a space would end an argument."""
+    """GCC's specs files have the folder's path among their flags, where a space would end an argument."""
     escaped = re.sub(r"(\s)", r"\\\1", str(folder))
-    for specs in folder.glob("lib/gcc/*/*/specs"):
+    for specs in folder.glob("lib/gcc/*/*/*specs"):
         specs.write_text(specs.read_text(encoding="utf-8").replace(str(folder), escaped), encoding="utf-8")
 
 

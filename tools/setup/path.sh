@@ -17,7 +17,8 @@ is_at_least() { # is_at_least PROGRAM MAJOR[.MINOR]
 }
 
 minimum_of() { # minimum_of NAME: its version in packages.txt
-  awk -v name="$1>=" 'index($2, name) == 1 { print substr($2, length(name) + 1); exit }' "$LAB_ROOT/tools/setup/packages.txt"
+  awk -v name="$1>=" 'index($2, name) == 1 { print substr($2, length(name) + 1); exit }' \
+    "$LAB_ROOT/tools/setup/packages.txt"
 }
 
 is_new_enough() { is_at_least "${2:-$(program_for "$1")}" "$(minimum_of "$1")"; } # is_new_enough NAME [PROGRAM]

@@ -45,7 +45,7 @@ show_plan() { # show_plan ROWS PACKAGES: what, how large, and why
 }
 
 show_conda_plan() {
-  local names probe why yours folder megabytes packages
+  local names probe why yours megabytes packages
   megabytes=$(conda_lines "$from_conda" | awk '{ sum += $2 } END { print sum }')
   say "From conda-forge, into this folder only (about $megabytes MB to download, five times that on disk):"
   printf %s "$from_conda" | while read -r _ names probe why; do

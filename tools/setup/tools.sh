@@ -63,6 +63,7 @@ key_of_wheels() { # key_of_wheels NAME: changes with the list, and with Python u
 # The tests and the engines each have their own environment, so a reader of the book never waits for them.
 environments_of() { # environments_of SET...
   case " $* " in *' api '*) echo tests ;; esac
+  case " $* " in *' style '*) echo installer ;; esac # for mypy
   case " $* " in *' nats '*) echo engines ;; esac
   case " $* " in *' recipes '*) echo recipes ;; esac
 }

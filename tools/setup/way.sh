@@ -22,7 +22,7 @@ apt_can_install() { # apt_can_install NAMES PROBE
 }
 
 conda_can_install() { # conda_can_install NAMES
-  local folder megabytes packages
+  local folder
   conda_line "$1" || return 1
   case $folder in toolchain | clang) [ "$(uname -s)" = Linux ] || return 1 ;; esac
   [ "${1%%>*}" != python3-venv ] || find_micromamba >/dev/null

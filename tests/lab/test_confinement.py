@@ -7,7 +7,6 @@ import os
 import re
 import select
 import shlex
-import shutil
 import socket
 import subprocess
 import sys
@@ -205,18 +204,14 @@ class Confinement(test_grade.Grading):
     def test_every_build_command_that_names_a_graded_file_starts_with_the_launcher(self):
         """For example, CMake's scan for C++ modules would preprocess the answer outside the confinement."""
         self.hand_in("ann", CPP.solved())
-        ninja = self.folder / "bin/ninja"  # lists the commands of each build, and then runs them
-        listing = self.folder / "commands"
-        real, build = shutil.which("ninja"), test_grade.build.BUILD
-        script = f'#!/bin/sh\n{real} -C "{build}" -t commands mine_{NAME} >>"{listing}" 2>&1\nexec {real} "$@"\n'
-        commands.write_files({"ninja": script}, ninja.parent)
-        ninja.chmod(0o755)
-        [row] = self.grade(NAME, "--seeds", "1", env=os.environ | {"PATH": f"{ninja.parent}:{os.environ['PATH']}"})
-        self.assertEqual(row["result"], "passed")
-        graded = [line for line in listing.read_text().splitlines() if re.search(r"/mine_\w+_code\.dir/", line)]
+        [row] = self.grade(NAME, "--seeds", "1")
+        build = test_grade.build.BUILD
+        listing = subprocess.check_output(["ninja", "-C", build, "-t", "commands", f"mine_{NAME}"], text=True)
+        graded = [line for line in listing.splitlines() if f"/mine_{NAME}_code.dir/" in line]
         self.assertTrue(graded)
         launcher = str(build / LAUNCHER)
         self.assertEqual([line for line in graded if shlex.split(line.removeprefix(": && "))[0] != launcher], [])
+        self.assertEqual(row["result"], "passed")
 
     def test_the_check_runs_and_quotes_nothing_that_an_answer_names(self):
         name = "x;COMPILER;touch;ran;y"

@@ -168,8 +168,8 @@ const drawDiagrams = (() => {
 
   const OWN_COPY = `${course.root}web/mermaid.tiny.js`; // ./lab puts it there; mdBook alone does not
   const PUBLIC_COPY = {
-    src: 'https://cdn.jsdelivr.net/npm/@mermaid-js/tiny@12.0.0/dist/mermaid.tiny.js',
-    integrity: 'sha384-AwQWVGERfQ69eSzd2SHPnllER+XGzgfU+fU3LViCpFDVamb31k+RgqEa1JtoIgaw',
+    src: 'https://cdn.jsdelivr.net/npm/@mermaid-js/tiny@12.4.0/dist/mermaid.tiny.js',
+    integrity: 'sha384-f/gxit8xff7HzczRbcTof6mBSo4lfqfGTKUIc+UKssAKVB8ZtP5p83Z/b+1HyyV0',
     crossOrigin: 'anonymous',
     referrerPolicy: 'no-referrer',
   };

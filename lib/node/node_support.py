@@ -206,13 +206,14 @@ _SCALARS = frozenset([str, int, bool, types.NoneType])  # most values are these,
 _UNFINISHED = (types.CoroutineType, types.GeneratorType, types.AsyncGeneratorType)
 _SYNCHRONOUS = "handlers cannot be async or yield. To wait, set a timer or send a message, and return"
 _LABEL = "<type>"
-_MAPPINGS = (dict, defaultdict, OrderedDict, Counter)
+_MAPPINGS = (dict, frozendict, defaultdict, OrderedDict, Counter)
 _CONTAINERS = {kind.__name__: kind for kind in (list, tuple, set, frozenset, *_MAPPINGS)}
 _scope: dict[str, Any] = {}  # the global names of your program
 _types: dict[str, list[type]] = {}  # its dataclasses by tag, each followed by ours of the same name
 
 
 def _register(names: dict[str, Any]) -> None:
+    names = {name: one.resolve() if isinstance(one, types.LazyImportType) else one for name, one in [*names.items()]}
     _scope.update(names)
     ours = (Caller, Error, Operation)
     for kind in (*ours, *names.values()):
@@ -291,10 +292,10 @@ def _displayable(view: object, node: Node) -> object:
             return "<too deep>"
         unfinished[id(value)], cycles_before = value, cycles
         try:
-            plain = value if isinstance(value, (dict, list, tuple)) else _plain(value)
+            plain = value if isinstance(value, (*_MAPPINGS, list, tuple)) else _plain(value)
         except TypeError:
             plain = f"<{type(value).__name__}>"
-        if isinstance(plain, dict):
+        if isinstance(plain, _MAPPINGS):
             plain = {key if isinstance(key, (str, int)) else str(key):
                      item if type(item) in _SCALARS else shown(item, depth + 1) for key, item in plain.items()}
         elif isinstance(plain, (list, tuple)):
@@ -318,7 +319,7 @@ def _labeled(value: Any) -> object:
         return [_labeled(item) for item in value]
     if kind is dict and all(type(key) is str for key in value):
         return {key: _labeled(item) for key, item in value.items()}
-    if isinstance(value, dict):
+    if isinstance(value, _MAPPINGS):
         content = [[_labeled(key), _labeled(item)] for key, item in value.items()]
     elif isinstance(value, tuple):
         content = _labeled(list(value))

@@ -316,7 +316,8 @@ function plain(this: unknown, _key: string, value: unknown): unknown {
 function restorable(this: Data, key: string, value: unknown): unknown {
   const result = plain.call(this, key, value);
   const original = this[key];
-  const object = original instanceof Date || ArrayBuffer.isView(original) ? original : value;
+  const isTime = /^\[object (Date|Temporal\.)/.test(Object.prototype.toString.call(original));
+  const object = isTime || ArrayBuffer.isView(original) ? original : value;
   if (typeof object !== "object" || object === null || !hasBehavior(Object.getPrototypeOf(object))) return result;
   throw new TypeError(
     `an instance of ${object.constructor.name} cannot be saved, because load() would return it without its methods ` +

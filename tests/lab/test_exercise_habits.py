@@ -97,7 +97,7 @@ class Habits(AnswerTest):
 
     def test_nondeterminism_is_detected_and_its_line_is_named(self):
         for language, edits, suspect in [
-            ("python", [("self.random(", "randint("), ("from queue_", "from random import randint\nfrom queue_")],
+            ("python", [("self.random(", "randint("), ("from queue_", "lazy from random import randint\nfrom queue_")],
              "randint(pause"),
             ("typescript", [("this.random(pause / 2, pause)", "pause - Math.random() * 9")], "Math.random"),
         ]:

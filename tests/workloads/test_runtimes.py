@@ -112,6 +112,8 @@ class Runtimes(unittest.TestCase):
             ("dict[tuple[int, str], Level]", "{(1, 'a'): Level.x}"), ("dict[Level, Literal['a']]", "{Level.x: 'a'}"),
             ("dict[lab.Caller, int]", "{lab.Caller('c1', 1): 2}"), ("Sequence[int]", "[1]"), ("Set[int]", "{1}"),
             ("Mapping[int, Any]", "{1: Role.x}"), ("int | tuple[int, int]", "(1, 2)"), ("list[int] | None", "None"),
+            ("frozendict[int, int]", "frozendict({7: 1})"), ("Mapping[int, int]", "frozendict({7: 1})"),
+            ("list", "[frozendict({7: frozendict(a=1)})]"),
         ]
         kinds = ", ".join(f"({kind}, {value})" for kind, value in cases)
         before = f"{TYPES}\nCASES = [{kinds}]\nAll = make_dataclass('All', [(f'f{{at}}', kind) for at, (kind, _) in " \
@@ -128,6 +130,13 @@ class Runtimes(unittest.TestCase):
             restart = START | {"saved": {key: value for _, key, value in saves}}
             for event in (TAKE, {"event": "message", "from": "n2", "body": send[2]}):
                 self.assertEqual(last_response(*reader, restart, event).get("view"), {"wrong": []})
+
+    def test_a_message_may_be_imported_lazily(self):
+        folder = self.enterContext(tempfile.TemporaryDirectory())
+        Path(folder, "messages.py").write_text("from dataclasses import dataclass\n@dataclass\nclass Spread: tag: str")
+        before = f"import sys; sys.path.append({folder!r})\nlazy from messages import Spread"
+        response = last_response(*python("self.send('n2', Spread('alps'))", before=before))
+        self.assertEqual(response.get("actions"), [["send", "n2", {"type": "spread", "tag": "alps"}]])
 
     def test_a_restored_defaultdict_has_a_factory_and_replies_are_plain_json(self):
         saved = {"k": {"1": {"2": 3}}, "box": {"type": "box", "loose": {}, "counts": {}, "starts": {}}}
@@ -152,6 +161,9 @@ class Runtimes(unittest.TestCase):
             *((typescript(f"class Job {{ {member} }} class Own extends Job {{}} this.save('k', [new Own()]);"),
                "Own cannot be saved.*plain object.*node.ts:3") for member in ("run() {}", "#id = 1;")),
             (typescript("this.save('k', { at: new Date(0) });"), "Date cannot be saved"),
+            # conda-forge's Node lacks Temporal, so this has the same tag and toJSON().
+            (typescript("class Instant { get [Symbol.toStringTag]() { return 'Temporal.Instant'; } "
+                        "toJSON() { return '1970'; } } this.save('k', [new Instant()]);"), "Instant cannot be saved"),
             (typescript("", "async onStart() { await 1; this.save('k', 1); }"), "onStart is async"),
             (typescript("", "*onStart() {}"), "onStart is a generator"),
             (typescript("this.later();", "async later() { await 1; this.save('k', 1); }"),

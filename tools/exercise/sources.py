@@ -9,10 +9,11 @@ from collections.abc import Collection, Iterable, Iterator
 from pathlib import Path
 
 PYTHON_MODULES = "random|secrets|uuid|time|datetime"
-PYTHON_IMPORT = rf"^\s*(?:from (?:{PYTHON_MODULES}) import|import (?:{PYTHON_MODULES}) as)"
+PYTHON_IMPORT = rf"^\s*(?:lazy )?(?:from (?:{PYTHON_MODULES}) import|import (?:{PYTHON_MODULES}) as)"
 NONDETERMINISTIC = {
     ".py": rf"(?<![\w.])(?!random\.Random\([^)])({PYTHON_MODULES})\.[\w.]+\(|\burandom\(",
-    ".ts": r"\b(Math\.random|Date\.now|performance\.now|hrtime|new Date\(\)|random(UUID|Int|Bytes)|getRandomValues)",
+    ".ts": r"\b(Math\.random|Date\.now|Temporal\.Now|performance\.now|hrtime|new Date\(\)"
+           r"|random(UUID|Int|Bytes)|getRandomValues)",
     ".cpp": r"\b(rand|srand|getrandom|gettimeofday)\(|random_device|_clock::now|\btime\((nullptr|NULL|0)\)",
 }
 

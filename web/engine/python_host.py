@@ -9,14 +9,13 @@ import builtins
 import dataclasses
 import functools
 import gc
-import inspect
 import io
 import re
 import sys
 import time
 import traceback
 from collections.abc import Callable, Generator
-from types import CodeType, ModuleType, SimpleNamespace
+from types import CodeType, ModuleType
 from typing import Any
 
 Loop = Generator[None, str, None]
@@ -80,6 +79,9 @@ class RoutedOutput:
 @functools.lru_cache(maxsize=1000)
 def compiled(file: str, source: str) -> CodeType:
     tree = ast.parse(source, file)
+    for node in ast.walk(tree):
+        if isinstance(node, ast.Import | ast.ImportFrom):
+            node.is_lazy = 0  # a lazy import could resolve to the module of another copy of the program
     if "sys.stdin" in source:
         tree = ast.fix_missing_locations(InputLoopToGenerator().visit(tree))
     return compile(tree, file, "exec")
@@ -87,8 +89,6 @@ def compiled(file: str, source: str) -> CodeType:
 
 # Every copy of a program defines its dataclasses again, and compiling their methods would be half of its start.
 vars(dataclasses)["exec"] = lambda source, *scopes: exec(compiled("<string>", source), *scopes)
-# A third of the rest would go into their generated docstrings.
-vars(dataclasses)["inspect"] = SimpleNamespace(**vars(inspect) | {"signature": lambda *_, **__: ""})
 
 
 class Program:

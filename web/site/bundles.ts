@@ -69,7 +69,7 @@ body { max-width: 1000px; margin: auto; padding: 16px; font-family: system-ui }<
 
 /** The compiler's declarations of JavaScript's built-in objects. */
 export function typeLibrary(): Record<string, string> {
-  const paths = globSync("web/node_modules/typescript/lib/lib.{es5,es20*,decorators*}.d.ts");
+  const paths = globSync("web/node_modules/typescript/lib/lib.{es5,es20*,esnext*,decorators*}.d.ts");
   return Object.fromEntries(paths.sort().map((path) => [basename(path), readFileSync(path, "utf8")]));
 }
 

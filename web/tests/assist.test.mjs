@@ -79,6 +79,11 @@ test('what plain Node rejects is only a warning, and a missing annotation is no 
   assert.deepEqual(problems.map(({ severity }) => severity), ['warning', 'warning']);
 });
 
+test('the newest methods that the check accepts are no problem', async () => {
+  const typed = 'new Map<string, number[]>().getOrInsert("a", []).push(Temporal.Duration.from("PT1S").seconds);';
+  assert.deepEqual(await typescript.problems(placeOf('raft', 'typescript', 'onTimeout(', typed)), []);
+});
+
 test('no starter or solution in TypeScript has a type error', async () => {
   const found = [];
   for (const { name, languages } of EXERCISES) {

@@ -35,6 +35,9 @@ def serve(handle):
       'a bare except': python(counting, 'try:\n    serve(handle)\nexcept:\n    print("stopped")'),
       'an exit in a handler': python(counting, 'try:\n    serve(handle)\nexcept BaseException:\n    exit(1)'),
       'an exit with the result of main()': python(counting, 'import sys\nsys.exit(serve(handle))'),
+      'the syntax and the types of Python 3.15': python(
+        'def handle(line): return frozendict(all=[*part for part in (line, "z")])',
+      ).replace('from', 'lazy from'),
       'a finally block': python(counting, 'try:\n    serve(handle)\nfinally:\n    print("stopped")'),
       'code after the input loop': python(counting, 'serve(handle)\nassert False'),
       'a name that is defined too late': [python('def handle(line): return late', 'serve(handle)\nlate = 1'), 'fails'],

@@ -8,12 +8,11 @@ import builtins
 import dataclasses
 import functools
 import gc
-import inspect
 import os
 import sys
 from collections.abc import Iterable, Iterator
 from importlib.machinery import SourceFileLoader
-from types import CodeType, ModuleType, SimpleNamespace
+from types import CodeType, ModuleType
 
 
 class Reload(BaseException):
@@ -107,8 +106,6 @@ if __name__ == "__main__":
     # Compiling would take most of each start: the modules, and the methods that a dataclass generates.
     SourceFileLoader.get_code = functools.cache(SourceFileLoader.get_code)  # type: ignore[method-assign]
     vars(dataclasses)["exec"] = lambda source, *scopes: exec(compiled(source, "<string>"), *scopes)
-    # A third of the rest would go into the dataclasses' generated docstrings.
-    vars(dataclasses)["inspect"] = SimpleNamespace(**vars(inspect) | {"signature": lambda *_, **__: ""})
     gc.freeze()
     gc.set_threshold(20_000)
     run(sys.argv[1])

@@ -35,7 +35,7 @@ export function typescriptAssistant(library: Files): Assistant {
     getScriptVersion: (path) => read(path) ?? "",
     getScriptSnapshot: (path) => (read(path) === undefined ? undefined : ts.ScriptSnapshot.fromString(read(path))),
     getCurrentDirectory: () => "/",
-    getDefaultLibFileName: () => "/lib.es2025.d.ts",
+    getDefaultLibFileName: () => "/lib.esnext.d.ts",
     fileExists: (path) => read(path) !== undefined,
     readFile: read,
   });

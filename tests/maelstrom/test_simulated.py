@@ -257,13 +257,6 @@ class StuckNodes(SimulatorTest):
         self.expect(1, f"sim {self.FLAGS} stuck.wasm --arg keeps-the-lock --seeds 0..0",
                     rf"n0, n1, n2: \d\d {self.LOCK}")
 
-    def test_a_downloaded_toolchain_of_the_oldest_supported_version_works(self):
-        built = run(BUILD, PROGRAMS / "stuck", HOME / "old.wasm", GOTOOLCHAIN="go1.21.13")
-        self.assertEqual(built.returncode, 0, built.stdout)
-        self.assertIn(b"go1.21.13", (HOME / "old.wasm").read_bytes())
-        self.expect(0, f"replay {self.FLAGS} old.wasm --arg right --seed 0", 'msg="generated n0-1"')
-        self.expect(1, f"sim {self.FLAGS} old.wasm --arg fills-a-channel --node-count 1 --seeds 0..0", self.SEND)
-
 
 class ThroughLab(LabTest):
     def test_a_package_is_built_from_the_current_folder(self):

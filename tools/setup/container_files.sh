@@ -28,7 +28,7 @@ copy_in() { # copy_in FILE: sets $seen to the name of a copy, which lasts for th
     "$seen" <"$1" || fail "$1 could not be copied into the container." "Nothing was run."
 }
 
-# The image's Go is too old for WebAssembly, so this machine's compiles the package, wherever it is.
+# The image has no Go, so this machine's compiles the package, wherever it is.
 compile_go() { # compile_go PACKAGE
   local seen module=$LAB_HOME/wasm/host-$$.wasm
   (cd "$LAB_FROM" && "$LAB_ROOT/tools/maelstrom/wasm/build" "$1" "$module") || exit

@@ -63,8 +63,6 @@ candidate_of() { first_fitting "$1" "${candidates:-}"; } # after load_candidates
 
 has_postgres() { command -v initdb >/dev/null || compgen -G '/usr/lib/postgresql/*/bin/initdb' >/dev/null; }
 
-has_java() { java --version 2>/dev/null | awk 'NR == 1 { fits = $2 + 0 >= 17 } END { exit !fits }'; }
-
 # found_headers ROWS: those of their headers that the compiler finds.
 found_headers() {
   printf '%s\n' "$1" | awk '$3 ~ /^</ { print "#if __has_include(" $3 ")\n\"" $3 "\"\n#endif" }' |

@@ -6,7 +6,7 @@ downloads='Then, into this folder only: Mermaid and editing tools (50 MB) from n
 downloads_of_editors='Then, into this folder only: the compilers of the editors in the book (40 MB) from npm.'
 downloads_of_tests='Then, into this folder only: schemathesis, mypy and ruff (45 MB) from PyPI.'
 downloads_of_engines='Then, into this folder only: nats-py, aiohttp and msgspec from PyPI,
-and NATS and Go (80 MB) from proxy.golang.org.'
+and the source of NATS from proxy.golang.org.'
 downloads_of_recipes='Then, into this folder only: psycopg, redis-py and confluent-kafka from PyPI.'
 downloads_of_kafka='Then, into this folder only: Kafka (43 MB) from Maven Central.'
 

@@ -101,6 +101,7 @@ sets_of() {
   case " $* " in *' --mine '* | *' --mine='*) echo exercise ;; esac
   case " $* " in *' --engine'[\ =]*) sets_of_engine "$@" ;; esac
   case "$command $* " in replay*' --open '* | maelstrom*' --open '* | 'maelstrom open '*) echo book ;; esac
+  case " $* " in *' --go'[\ =]*) [ -n "${LAB_GO_MODULE:-}" ] || echo go ;; esac # see compile_go
   ! needs_node "$command" "$@" || echo book # which has Node
   case $command in
     up) if wants_book up "$@"; then echo book build exercise web; else echo build exercise; fi ;;

@@ -1,3 +1,4 @@
+// Like many published programs, this keeps an older version of Go and of logrus.
 module stuck
 
 go 1.21

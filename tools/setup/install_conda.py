@@ -4,6 +4,7 @@ This installs the course's Python, so unlike the rest of the course it runs on e
 """
 
 import asyncio
+import os
 import re
 import sys
 from pathlib import Path
@@ -58,13 +59,15 @@ def escape_spaces_for_gcc(folder: Path) -> None:
         specs.write_text(specs.read_text(encoding="utf-8").replace(str(folder), escaped), encoding="utf-8")
 
 
-def main(folder: str, cache: str, *packages: str) -> None:
+def main(folder: str, cache: str, *packages: str) -> int:
     try:
         asyncio.run(install(Path(folder), Path(cache), list(packages)))
     except Exception as error:  # py-rattler's errors share no narrower base class
-        sys.exit(str(error))
+        print(error, flush=True)
+        return 1
     escape_spaces_for_gcc(Path(folder))
+    return 0
 
 
 if __name__ == "__main__":
-    main(*sys.argv[1:])
+    os._exit(main(*sys.argv[1:]))  # py-rattler's threads sometimes abort the process while Python shuts down

@@ -294,8 +294,9 @@ class Broker:
 
     def write(self, number: int, records: list[Change]) -> None:
         """Appends the records to the log, all or none. `number` is one more than that of the previous write."""
-        self.__host.write(number, [self.__host.encode(record) for record in records])
-        self.__host.count(records)
+        checked = [_of_type("a record", record, Change, "a record such as TaskEnqueued") for record in records]
+        self.__host.write(number, [self.__host.encode(record) for record in checked])
+        self.__host.count(checked)
 
     def now(self) -> float:
         """The monotonic clock. It never jumps, but means nothing to another process or after a restart."""
@@ -646,6 +647,12 @@ def _checked(kind: type, name: str, value: Any) -> Any:
     return value
 
 
+def _of_type(name: str, value: Any, expected: Any, wanted: str) -> Any:
+    if not isinstance(value, expected):
+        raise ValueError(f"{name} is {value!r:.100}, but must be {wanted}")
+    return value
+
+
 def _decode(kind: Any, wire: Json) -> Any:
     if "held" in wire:
         wire = wire | wire["held"]
@@ -768,7 +775,7 @@ class _Adapter(Core):
 
     def encode_result(self, caller: Caller, result: Result) -> Json:
         try:
-            return self.encode(result)
+            return self.encode(_of_type("the result", result, Result, "a result such as Done()"))
         except ValueError as error:  # the handler has returned, so it is not in the traceback
             if (handler := self.waiting.get(caller)) and (line := self.line_of(handler)):
                 raise ValueError(f"{error}. See the result of {handler}, at {line}") from None
@@ -793,7 +800,9 @@ class _Adapter(Core):
             elif kind is Enqueued:
                 wire[name] = [str(task) for task in value]
             elif name == "tasks":
-                wire[name] = [self.encode(task) for task in value]
+                expected = LeasedTask if kind is Leased else DeadLetter
+                what, wanted = f"an item of {kind.__name__}.tasks", f"a {expected.__name__}"
+                wire[name] = [self.encode(_of_type(what, task, expected, wanted)) for task in value]
             elif name == "payload":
                 wire[name] = base64.b64encode(value).decode()
             elif name.endswith("_ms"):

@@ -186,13 +186,13 @@ class Node:
     def on_timeout(self) -> None: ...
 
     def reply(self, request: Request, result: Result) -> None:
-        self.__emit("replies", request.address | {"result": _encode(result)})
+        self.__emit("replies", request.address | {"result": _encode("result", result)})
 
     def persist(self, record: Record, then: Callable[[], None]) -> None:
         """Appends the record to the log, and calls `then` once it is durable."""
         self.__last_write += 1
         write = {"lane": "control", "seq": str(self.__last_write), "kind": "log", "covers": "0"}
-        self.__emit("writes", write | {"records": [_encode(record)]})
+        self.__emit("writes", write | {"records": [_encode("record", record)]})
         self.__unsynced.append((self.__last_write, then))
 
     def connect(self) -> None:
@@ -206,7 +206,7 @@ class Node:
         if to == self.id:
             self.on_message(to, message)
         else:
-            self.__emit("messages", {"to": to, "lane": "control", "message": _encode(message)})
+            self.__emit("messages", {"to": to, "lane": "control", "message": _encode("message", message)})
 
     def broadcast(self, message: Message) -> None:
         """To all other nodes."""
@@ -279,7 +279,13 @@ def _caller() -> str:
 # On the wire, 64-bit integers are strings of digits, values are base64, and None is left out.
 
 
-def _encode(item: Record | Result | Message) -> Json:
+_OUTPUTS = {"result": (Result, "Written"), "record": (Record, "Entry"), "message": (Message, "Heartbeat")}
+
+
+def _encode(what: str, item: Record | Result | Message) -> Json:
+    expected, example = _OUTPUTS[what]
+    if not isinstance(item, expected):
+        raise ValueError(f"the {what} is {item!r:.100}, but must be a {what} such as {example}")
     wire: Json = {"type": _own_class(item).__name__.lower()} | _to_wire(item)
     if isinstance(item, Heartbeat):
         return wire | {"leader": item.leader, "hears_majority": True, "copies": "0"}
@@ -316,11 +322,12 @@ _REASONS = ("no_leader", "too_old", "too_few_nodes", "too_busy", "no_room", "too
 _RULES: dict[str, tuple[str, Callable[[Any], bool]]] = {  # what a field must be, and the test of that
     **dict.fromkeys(("epoch", "number", "leader"),
                     ("an integer from 0 to 2^64 - 1", lambda value: type(value) is int and 0 <= value < 2**64)),
-    **dict.fromkeys(("version", "known"), ("a Version", lambda value: hasattr(value, "epoch"))),
-    "entry": ("an Entry", lambda value: hasattr(value, "key")),
+    **dict.fromkeys(("version", "known"), ("a Version", lambda value: isinstance(value, Version))),
+    "entry": ("an Entry", lambda value: isinstance(value, Entry)),
     "key": ("a string", lambda value: isinstance(value, str)),
     "value": ("bytes", lambda value: isinstance(value, bytes | bytearray)),
-    "versions": ("a dict", lambda value: isinstance(value, dict)),
+    "versions": ("a dict of Version by key",
+                 lambda value: isinstance(value, dict) and all(isinstance(one, Version) for one in value.values())),
     "reason": (f"one of {', '.join(_REASONS)}", lambda value: value in _REASONS),
 }
 

@@ -237,7 +237,6 @@ const oneOf = (...names: unknown[]): Rule => ({
   isValid: (value) => names.includes(value),
 });
 const TEXT: Rule = { wanted: "a string", isValid: (value) => typeof value === "string" };
-const LIST: Rule = { wanted: "an array", isValid: Array.isArray };
 const SHORT: Rule = {
   wanted: "an integer from 0 to 2^32 - 1",
   isValid: (value) => typeof value === "number" && value >>> 0 === value,
@@ -247,7 +246,11 @@ const VERSION: Rule = { wanted: "a Version", isValid: (value) => "epoch" in Obje
 
 /** By a field's name, or by its kind of object and its name. */
 const RULES: Record<string, Rule> = {
-  epoch: LONG, number: LONG, leader: SHORT, key: TEXT, version: VERSION, known: VERSION, versions: LIST,
+  epoch: LONG, number: LONG, leader: SHORT, key: TEXT, version: VERSION, known: VERSION,
+  versions: {
+    wanted: "an array of { key, version } objects",
+    isValid: (value) => Array.isArray(value) && value.every((item) => "key" in Object(item)),
+  },
   entry: { wanted: "an Entry", isValid: (value) => "key" in Object(value) },
   value: { wanted: "a Uint8Array or undefined", isValid: (value) => value === undefined || ArrayBuffer.isView(value) },
   "found.value": { wanted: "a Uint8Array", isValid: ArrayBuffer.isView },

@@ -204,6 +204,7 @@ class Node:
 
     def reply(self, request: Request, result: Result) -> None:
         caller = {"session": str(request.connection), "request": str(request.id)}
+        _require_type("the result", result, Result, "a result such as Said")
         self.__emit("replies", {**caller, "result": _encode(result)})
 
     def send(self, connection: Connection, event: Message | Presence) -> None:
@@ -214,6 +215,7 @@ class Node:
     def send_to_peer(self, node: int, message: PeerMessage) -> None:
         if type(node) is not int or node < 0:
             raise ValueError(f"the recipient is {node!r:.100}, but must be a node's ID")
+        _require_type("the message", message, PeerMessage, "a Report, Forward, Answer, News or Presence")
         self.__emit("messages", {"to": node, "lane": "control", "message": _encode(message)})
 
     def set_timer(self, delay_ms: float) -> None:
@@ -221,6 +223,7 @@ class Node:
 
     def save(self, message: Message) -> None:
         """Starts appending a message to the disk. A crash can still lose it."""
+        _require_type("the message", message, Message, "a Message")
         self.__last_write += 1
         write = {"lane": "control", "seq": str(self.__last_write), "kind": "log", "covers": "0"}
         self.__emit("writes", {**write, "records": [_encode(message)]})
@@ -335,6 +338,11 @@ def _checked(kind: type, name: str, value: Any) -> Any:
     return value
 
 
+def _require_type(name: str, value: object, expected: Any, wanted: str) -> None:
+    if not isinstance(value, expected):
+        raise ValueError(f"{name} is {value!r:.100}, but must be {wanted}")
+
+
 def _encode(record: object, tagged: bool = True) -> Json:
     own_class = _own_class(record)
     kind = own_class.__name__.lower()
@@ -342,7 +350,10 @@ def _encode(record: object, tagged: bool = True) -> Json:
     for name in own_class.__dataclass_fields__:
         value = _checked(own_class, name, getattr(record, name))
         if name in _LIST_ITEMS:
-            encoded[name] = [_encode(item, tagged=False) for item in value]
+            expected, encoded[name] = _TYPES[_LIST_ITEMS[name]], []
+            for item in value:
+                _require_type(f"an item of {own_class.__name__}.{name}", item, expected, f"a {expected.__name__}")
+                encoded[name].append(_encode(item, tagged=False))
         elif name == "people":
             encoded[name] = list(value)  # the core may change its list before the step ends
         elif is_dataclass(value):

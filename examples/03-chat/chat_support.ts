@@ -249,7 +249,10 @@ const oneOf = (...names: unknown[]): Rule => ({
   isValid: (value) => names.includes(value),
 });
 const TEXT: Rule = { wanted: "a string", isValid: (value) => typeof value === "string" };
-const LIST: Rule = { wanted: "an array", isValid: Array.isArray };
+const arrayOf = (kind: string): Rule => ({
+  wanted: `an array of ${kind} objects`,
+  isValid: (value) => Array.isArray(value) && value.every((item) => item === Object(item) && !Array.isArray(item)),
+});
 const SHORT: Rule = {
   wanted: "an integer from 0 to 2^32 - 1",
   isValid: (value) => typeof value === "number" && value >>> 0 === value,
@@ -258,7 +261,8 @@ const OPTIONAL: Rule = { ...SHORT, isValid: (value) => value === undefined || SH
 const TYPED: Rule = { wanted: "an object with a type", isValid: (value) => "type" in Object(value) };
 
 const RULES: Record<string, Rule> = {
-  room: TEXT, id: TEXT, name: TEXT, from: TEXT, text: TEXT, messages: LIST, rooms: LIST, command: TYPED, result: TYPED,
+  room: TEXT, id: TEXT, name: TEXT, from: TEXT, text: TEXT, command: TYPED, result: TYPED,
+  messages: arrayOf("Message"), rooms: arrayOf("Follow"),
   number: SHORT, first: SHORT, last: SHORT, at: SHORT, after: OPTIONAL, before: OPTIONAL,
   people: { wanted: "an array of strings", isValid: (value) => Array.isArray(value) && value.every(TEXT.isValid) },
   question: {

@@ -13,10 +13,11 @@ import shlex
 import sys
 from abc import ABC, abstractmethod
 from collections import deque
+from collections.abc import Iterable
 from dataclasses import dataclass, field
 from typing import Any
 
-from snapshot_support import Disk, Transfers, checked_result, digits, encode_snapshot
+from snapshot_support import Disk, Transfers, checked_result, digits, encode_snapshot, require_type
 from snapshot_support import InstallSnapshot as InstallSnapshot
 from snapshot_support import Session as Session
 from snapshot_support import Snapshot as Snapshot
@@ -203,7 +204,7 @@ class Server(ABC):
             raise ValueError(f"save_log() got index {first}, which is in the snapshot. Is it a position?")
         same = 0  # these are not written again, because a whole log may not fit in one write
         for old, new in zip(self.__saved_log[position:], entries, strict=False):
-            if old is not new and (old.term, old.command.payload) != (new.term, new.command.payload):
+            if old is not new and _encode_entries([old]) != _encode_entries([new]):
                 break
             same += 1
         self.__saved_log[position:] = entries
@@ -410,6 +411,8 @@ def _encode(message: Message) -> Json:
     def number(name: str) -> str:
         return digits(f"{type(message).__name__}.{name}", getattr(message, name))
 
+    if not isinstance(message, Message):
+        raise ValueError(f"the message is {message!r:.100}, but must be a message such as AppendEntries")
     term = number("term")
     if isinstance(message, AppendEntries):
         return {"type": "append_entries", "term": term, "prev_log_index": number("prev_log_index"),
@@ -435,8 +438,11 @@ def _encode(message: Message) -> Json:
 
 
 def _encode_entries(entries: list[Entry]) -> list[Json]:
+    if not isinstance(entries, Iterable):
+        raise ValueError(f"entries is {entries!r:.100}, but must be a list of Entry")
     encoded = []
     for entry in entries:
+        require_type("an item of entries", entry, Entry)
         if not isinstance(entry.command, Command):
             raise ValueError(f"Entry.command is {entry.command!r:.100}, but must be a client's command or NO_OP")
         encoded.append({"term": digits("Entry.term", entry.term), "payload": entry.command.payload})

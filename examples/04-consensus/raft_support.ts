@@ -421,7 +421,9 @@ function callingLine(): string {
 const withoutClient = ({ client: _, ...command }: Command): Command => command;
 const decodeEntry = ({ term, payload }: WireEntry): Entry => ({ term: Number(term), command: payload });
 
-function encodeEntry({ term, command }: Entry): WireEntry {
+function encodeEntry(entry: Entry): WireEntry {
+  if (!entry || Array.isArray(entry)) rejectField("an item of entries", entry, "an Entry");
+  const { term, command } = entry;
   if (!command?.type) rejectField("Entry.command", command, "a client's command or NO_OP");
   return { term: digits("Entry.term", term), payload: command.client ? withoutClient(command) : command };
 }

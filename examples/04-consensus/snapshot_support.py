@@ -39,6 +39,12 @@ def digits(name: str, value: object) -> str:
     return text
 
 
+def require_type(name: str, value: object, expected: Any) -> None:
+    """A class of your own will do, if it has the expected fields."""
+    if not isinstance(value, expected) and not all(hasattr(value, one) for one in expected.__dataclass_fields__):
+        raise ValueError(f"{name} is {value!r:.100}, but must be of type {expected.__name__}")
+
+
 def checked_result(result: Json) -> Json:
     if not isinstance(result, dict) or "type" not in result:
         raise ValueError(f"a write's result is {result!r:.100}, but must be what execute() returned")
@@ -46,6 +52,7 @@ def checked_result(result: Json) -> Json:
 
 
 def last_included(snapshot: Snapshot) -> Json:
+    require_type("the snapshot", snapshot, Snapshot)
     return {"last_included_index": digits("Snapshot.last_index", snapshot.last_index),
             "last_included_term": digits("Snapshot.last_term", snapshot.last_term)}
 
@@ -54,6 +61,7 @@ def encode_snapshot(snapshot: Snapshot) -> list[Json]:
     members: Json = {"voters": [], "learners": [], "outgoing": []}
     parts = [{"type": "snapshot_head", **last_included(snapshot), "members": members, "members_index": "0"}]
     for session, latest in snapshot.sessions.items():
+        require_type("a value of Snapshot.sessions", latest, Session)
         parts.append({"type": "session_state", "session": digits("a key of Snapshot.sessions", session),
                       "sequence": digits("Session.sequence", latest.sequence), "answer": checked_result(latest.result),
                       "used_at": "0"})

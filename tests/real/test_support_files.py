@@ -23,6 +23,7 @@ SYSTEMS = {"queue": ("01-queue", "Broker"), "store": ("02-store", "Node"), "chat
 class SupportTests:
     suffix: str
     bad_fields: tuple  # each has a system, a statement for line 4 of the core, and the beginning of the error
+    wrong_items: tuple  # the same, but with the expected type instead of the error
 
     def run_core(self, system, statement, handler=None):
         """Runs the statement at the start, or in the queue's handler of a lease."""
@@ -50,6 +51,13 @@ class SupportTests:
             with self.subTest(statement):
                 done = self.run_core(system, statement)
                 self.assertIn(f"Error: {error}, but must be ", done.stderr)
+                self.assertRegex(done.stderr, r'mine\.(py", line |ts:)4\b')
+
+    def test_an_item_of_the_wrong_type_is_reported_with_the_expected_type_and_the_readers_line(self):
+        for system, statement, expected in self.wrong_items:
+            with self.subTest(statement):
+                done = self.run_core(system, statement)
+                self.assertRegex(done.stderr, f"(?m)^\\w+Error: .*, but must be .*{expected}")
                 self.assertRegex(done.stderr, r'mine\.(py", line |ts:)4\b')
 
     def test_a_bad_field_in_a_returned_result_names_the_handler(self):
@@ -83,8 +91,25 @@ class Python(SupportTests, RealTest):
         ("queue", "self.write(1, [TaskFailed(1, 0, 'timeout')])", "TaskFailed.reason is 'timeout'"),
         ("queue", "self.reply(Caller('1', '1'), Enqueued([None]))", "Enqueued.tasks is [None]"),
     )
+    wrong_items = (
+        ("queue", "self.reply(Caller('1', '1'), DeadLetters([(1, b'')], False))", "DeadLetter"),
+        ("queue", "self.reply(Caller('1', '1'), [Done()])", "Done"),
+        ("queue", "self.write(1, [NewTask(b'', 0, 0)])", "TaskEnqueued"),
+        ("store", "self.send(2, Repair(1, Request('a', 'one', Version(), {})))", "Entry"),
+        ("store", "self.send(2, Compare({'a': Entry('a')}))", "Version"),
+        ("store", "self.reply(Request('a', 'one', Version(), {}), Version())", "Written"),
+        ("chat", "self.reply(Request(1, 1), Page([Say('club', 'a', 0, 'hi')]))", "Message"),
+        ("chat", "self.send_to_peer(2, Report(['club']))", "Follow"),
+        ("chat", "self.save(('club', 1))", "Message"),
+        ("raft", "self.send(2, AppendEntries(1, 0, 0, [NO_OP]))", "Entry"),
+        ("raft", "self.send(2, AppendEntries(1, 0, 0, Entry(1, NO_OP)))", "Entry"),
+        ("raft", "self.send(2, Entry(1, NO_OP))", "AppendEntries"),
+        ("raft", "self.send(2, InstallSnapshot(1, []))", "Snapshot"),
+        ("raft", "self.save_snapshot(Snapshot(1, 1, [], {1: (1, {})}), [])", "Session"),
+    )
     bad_results = (("return Leased([LeasedTask(1, b'', 0, -1)])", "LeasedTask.attempt is -1"),
                    ("return Leased([LeasedTask(1, b'', 0, token=LeaseToken(1, -1))])", "LeaseToken.number is -1"),
+                   ("return Leased([NewTask(b'', 0, 0)])", r"an item of Leased.tasks is NewTask\(.*\)"),
                    ("return Refused('empty')", "Refused.reason is 'empty'"))
 
     def interpreter(self):
@@ -139,8 +164,17 @@ class TypeScript(SupportTests, RealTest):
         ("queue", 'this.write(1, [{ type: "task_completed", task: 1 }])', "task_completed.at is undefined"),
         ("queue", 'this.reply({}, { type: "enqueued", tasks: [1.5] })', "enqueued.tasks is [1.5]"),
     )
+    wrong_items = (
+        ("queue", 'this.reply({}, { type: "leased", tasks: [undefined] })', "LeasedTask"),
+        ("queue", 'this.reply({}, { type: "dead_letters", tasks: [7], more: false })', "DeadLetter"),
+        ("store", 'this.broadcast({ type: "compare", versions: [["a", support.NEVER]] })', "key, version"),
+        ("chat", 'this.reply({}, { type: "page", messages: [undefined] })', "Message"),
+        ("chat", 'this.sendToPeer(2, { type: "report", rooms: ["club"] })', "Follow"),
+        ("raft", "this.saveLog(1, [undefined])", "Entry"),
+    )
     bad_results = (('return { type: "leased", tasks: [{ task: 1, payload: "", expiresAt: 0, attempt: -1 }] }',
                     "LeasedTask.attempt is -1"),
+                   ('return { type: "leased", tasks: [{ id: 1, payload: "" }] }', "LeasedTask.task is undefined"),
                    ('return { type: "refused", reason: "empty" }', 'refused.reason is "empty"'))
 
     def interpreter(self):

@@ -195,22 +195,36 @@ TEST_F(Step3, SurvivesTheRejectionOfARequestFromItsEarlierTerm) {
 }
 
 TEST_F(Step3, BringsAFollowerUpToDateFromFarBehind) {
+  const std::size_t limit = Config{}.max_entries;  // of the real hosts
   max_entries = 8;
   replace_node();
   Log writes = long_log(1, 1'100);
   append({{1}, 0, {0}, writes, 0});
-  Log log(writes.begin(), writes.begin() + 800);
+  Log log(writes.begin(), writes.begin() + 590);
   writes.push_back(entry(elect().value, "x"));
   write("x");
-  summarize("node 2 has only the first 800 entries, and replies to every AppendEntries", [&] {
-    for (int round = 0; round < 1'500 && log.back() != writes.back(); ++round) {
+  const auto catch_up = [&] {
+    for (int round = 0; round < 2'600 && log.back() != writes.back(); ++round) {
       const std::vector<AppendEntries> requests = take<AppendEntries>(2);
+      for (const AppendEntries& request : requests) {
+        REQUIRE(
+            request.entries.size() <= limit,
+            "The leader put " + text_of(request.entries.size()) +
+                " entries into one AppendEntries, but the limit is " + text_of(limit) +
+                ".\nA real host drops a message that is too large, so that follower would never "
+                "catch up.\nbatch(log, first) returns as many entries as fit.");
+      }
       if (requests.empty()) wait(heartbeat_ms);
       if (!requests.empty()) receive(2, store(requests.back(), log));
     }
-  });
-  REQUIRE(writes_in(log) == writes, "Expected node 2 to get all 1,101 commands, but it has " +
-                                        text_of(writes_in(log).size()) + " after 1,500 rounds.");
+    REQUIRE(
+        writes_in(log) == writes,
+        "Expected node 2 to get all 1,101 commands, but it has " + text_of(writes_in(log).size()) +
+            " after 2,600 rounds.\nOf the requests that the leader sends it at once, all but the "
+            "last are lost.");
+  };
+  summarize("node 2 has the first 590 entries, and gets only the last AppendEntries of each round",
+            catch_up);
 }
 
 TEST_F(Step4, CommitsWithMoreThanHalfOfAnyNumberOfNodes) { commit_in_clusters_of_every_size(); }

@@ -20,12 +20,6 @@ using sim::rows_of;
 constexpr std::size_t columns = sim::event_columns;
 constexpr const char* unchanged = "changed nothing on its disk or in its view";
 
-std::string time_text(core::Instant at) {
-  std::string time = sim::timed(at, "").text;
-  std::erase(time, ' ');
-  return time;
-}
-
 bool fits_in(std::size_t rows, const std::string& text) { return rows_of(text).size() <= rows; }
 
 /// How much of a message is shown.

@@ -58,12 +58,17 @@ SeriesByName pending_timers(const Trace& trace) {
   return timers;
 }
 
-/// Of several, it prefers one on a node that the violation cites.
-std::string starved_timer(const Trace& trace, const Names& names) {
-  constexpr std::uint64_t fewest_settings = 3;
+std::set<std::string> cited_nodes(const Trace& trace) {
   const workload::Violation& violation = trace.run.violations.front();
   std::set<std::string> cited;
   for (const auto i : violation.operations) cited.insert(trace.run.history.operations[i].node);
+  return cited;
+}
+
+/// Of several, it prefers one on a node that the violation cites.
+std::string starved_timer(const Trace& trace, const Names& names) {
+  constexpr std::uint64_t fewest_settings = 3;
+  const std::set<std::string> cited = cited_nodes(trace);
   std::vector<Series> starved;
   for (const auto& [key, timer] : pending_timers(trace)) {
     if (timer.count >= fewest_settings && timer.due < timer.last) starved.push_back(timer);
@@ -75,6 +80,33 @@ std::string starved_timer(const Trace& trace, const Names& names) {
   return sentence_of(worst, names,
                      "set its timer " + Json(worst.name).dump() + " again " +
                          std::to_string(worst.count - 1) + " times without letting it fire");
+}
+
+/// A timeout rightly does nothing once the awaited message has come, but a timer from a node's
+/// first start awaits no message.
+bool may_be_obsolete(const Trace& trace, std::size_t fired) {
+  const std::size_t set = trace.steps[fired].trigger.value_or(0);
+  if (trace.steps[set].kind == Step::Kind::start && !trace.steps[set].trigger) return false;
+  return std::ranges::any_of(std::views::iota(set + 1, fired), [&](std::size_t i) {
+    const Step& step = trace.steps[i];
+    return step.node == trace.steps[fired].node && step.kind == Step::Kind::message &&
+           !step.changes.empty();
+  });
+}
+
+/// The last timer that had no effect on a cited node, if that node sent no message afterwards.
+std::string ignored_timer(const Trace& trace, const Names& names) {
+  std::set<std::string> silent = cited_nodes(trace);
+  for (std::size_t i = trace.steps.size(); i-- > 0;) {
+    const Step& step = trace.steps[i];
+    const auto is_message = [](const Json& action) { return action.at(0) == "send"; };
+    if (step.is_crash || std::ranges::any_of(step.actions, is_message)) silent.erase(step.node);
+    if (step.kind != Step::Kind::timer || !silent.contains(step.node) || step.has_failed) continue;
+    if (!step.actions.empty() || !step.changes.empty() || may_be_obsolete(trace, i)) continue;
+    return names.of(step.node) + " did nothing when its timer " + step.body.dump() + " fired at " +
+           time_text(step.at) + ", and sent no message after that";
+  }
+  return "";
 }
 
 /// What became of the last of these messages that arrived, which is usually why they go on.
@@ -130,7 +162,8 @@ std::string pattern_in(const Trace& trace, const Names& names) {
     return endless_message(trace, names);
   }
   // Elsewhere, a timer that is always set again is usually intended, as an election timeout is.
-  return trace.run.history.deadline ? starved_timer(trace, names) : "";
+  const std::string starved = trace.run.history.deadline ? starved_timer(trace, names) : "";
+  return starved.empty() && !trace.is_of_programs ? ignored_timer(trace, names) : starved;
 }
 
 }  // namespace generic

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "generic/names.hpp"
+#include "sim/sentences.hpp"
 
 namespace generic {
 namespace {
@@ -126,6 +127,12 @@ bool is_noticed_at(const Step& step, core::Instant at) {
 }
 
 }  // namespace
+
+std::string time_text(core::Instant at) {
+  std::string time = sim::timed(at, "").text;
+  std::erase(time, ' ');
+  return time;
+}
 
 Json for_display(const Json& value, const std::string& field) {
   if (value.items().empty()) return value;

@@ -18,6 +18,9 @@ struct Sentence {
 
 inline constexpr std::size_t max_views = 7;
 
+/// For sentences: "1.774s".
+std::string time_text(core::Instant at);
+
 /// Without the callers, which only route a reply, and without a type that repeats its field's name.
 Json for_display(const Json& value, const std::string& field = "");
 

@@ -93,11 +93,33 @@ void check_deadlines(const History& history, Violations& found) {
   }
 }
 
+/// Reports the first read that lacks an order which the shop had already called committed. The
+/// final reads are left to check_order().
+void check_held(const History& history, Violations& found) {
+  const std::vector<Operation>& all = history.operations;
+  for (std::size_t index = 0; index < all.size(); ++index) {
+    const Operation& read = all[index];
+    if (read.request.type() != "read" || read.outcome() != Outcome::ok || read.is_final) continue;
+    for (std::size_t i = 0; i < index; ++i) {
+      if (all[i].reply["committed"] != true || *all[i].returned >= read.called) continue;
+      const Json& order = all[i].request["order"];
+      if (lists(read, "prepared", order) || lists(read, "committed", order)) continue;
+      const std::string what = "order " + order.dump() + " got " + all[i].reply.brief() +
+                               ", but a later read at " + read.node +
+                               " lists it as neither prepared nor committed";
+      found.push_back({"atomic", what, *read.returned, {i, index}});
+      found.back().about = Json::object({{"order", order}});
+      return;
+    }
+  }
+}
+
 Violations check(const Settings& settings, const History& history) {
   const auto credits = final_read(history, "n2");
   const auto stock = final_read(history, "n3");
   Violations found;
   for (const char* at : {"n2", "n3"}) check_stays_listed(history, at, "committed", "atomic", found);
+  check_held(history, found);
   check_deadlines(history, found);
   for (std::size_t i = 0; credits && stock && i < history.operations.size(); ++i) {
     const Operation& order = history.operations[i];

@@ -5,6 +5,7 @@
 
 #include "generic/plans.hpp"
 #include "generic/saves.hpp"
+#include "sim/swarm.hpp"
 
 namespace generic {
 namespace {
@@ -12,7 +13,10 @@ namespace {
 // The phases of the run, before its final requests.
 constexpr std::chrono::seconds traffic_time{10};
 constexpr std::chrono::seconds drain_time{2};  // the work in it still counts for the requests
-constexpr std::chrono::seconds idle_time{3};
+// Several periods of the slowest timer that an exercise's deadlines allow, which is 15 s.
+constexpr std::chrono::seconds idle_time{120};
+
+constexpr std::chrono::milliseconds probe_interval{50};
 
 class Meter final : public Recorder {
  public:
@@ -35,8 +39,9 @@ class Meter final : public Recorder {
 };
 
 std::expected<sim::Plan, std::string> measured_plan(const workload::Workload& workload,
-                                                    sim::Settings given) {
-  const std::chrono::milliseconds settle = drain_time + idle_time;
+                                                    sim::Settings given,
+                                                    std::chrono::seconds idle) {
+  const std::chrono::milliseconds settle = drain_time + idle;
   std::erase_if(given, [](const sim::Setting& one) { return one.name == plan_setting; });
   given.insert(given.begin(), {"latency_ms", "10"});  // unless the exercise has its own
   given.insert(given.end(), {{"faults", "none"},
@@ -58,6 +63,39 @@ std::expected<sim::Plan, std::string> measured_plan(const workload::Workload& wo
   return plan;
 }
 
+std::expected<workload::History, std::string> history_of(const Subject& subject,
+                                                         const sim::Plan& plan,
+                                                         Recorder& recorder) {
+  auto run = simulate(subject, plan, recorder, {});
+  if (!run) return std::unexpected(run.error());
+  if (!run->history.is_complete) return std::unexpected("the run did not finish");
+  return std::move(run->history);
+}
+
+/// Only a read shows what a node has. So this repeats the requests with frequent reads at every
+/// node, in a run of its own, where those reads cannot change the other figures.
+std::expected<core::Duration, std::string> measure_spread(const Subject& subject,
+                                                          const sim::Settings& given) {
+  const workload::Workload& workload = subject.workload;
+  auto plan = measured_plan(workload, given, {});
+  if (!plan) return std::unexpected(plan.error());
+  const std::uint32_t clients = cluster_of(workload, *settings_of(workload, given)).clients;
+  const core::Instant end(traffic_time + drain_time);
+  plan->lines.back().at = end;  // the heal
+  for (core::Instant at(probe_interval); at < end; at += probe_interval) {
+    for (std::uint32_t client = 1; client <= clients; ++client) {
+      plan->lines.push_back({at, 0, sim::Ask{{client}, R"({"type":"read"})"}});
+    }
+  }
+  sim::finish(*plan);
+  Recorder recorder(workload);
+  return history_of(subject, *plan, recorder).transform(workload.spread_time);
+}
+
+std::string ms_text(core::Duration time) {
+  return std::to_string(std::chrono::round<std::chrono::milliseconds>(time).count());
+}
+
 /// Rounded to one decimal place.
 std::string ratio_text(std::int64_t total, std::int64_t count) {
   const std::int64_t tenths = (10 * total + count / 2) / count;
@@ -65,31 +103,46 @@ std::string ratio_text(std::int64_t total, std::int64_t count) {
 }
 
 std::string figure_line(const std::string& label, const std::string& value) {
-  constexpr std::size_t width = 36;
+  constexpr std::size_t width = 42;
   const std::size_t gap = width - std::min(width - 2, label.size() + value.size());
   return "  " + label + std::string(gap, ' ') + value + "\n";
 }
 
 }  // namespace
 
-std::expected<std::string, std::string> cost_of(const Subject& subject, sim::Settings given) {
-  const auto plan = measured_plan(subject.workload, std::move(given));
+std::expected<std::string, std::string> cost_of(const Subject& subject,
+                                                const sim::Settings& given) {
+  const workload::Workload& workload = subject.workload;
+  const auto plan = measured_plan(workload, given, idle_time);
   if (!plan) return std::unexpected(plan.error());
-  Meter meter(subject.workload);
-  const auto run = simulate(subject, *plan, meter, {});
-  if (!run) return std::unexpected(run.error());
-  if (!run->history.is_complete) return std::unexpected("the run did not finish");
-  std::vector<core::Duration> times;
-  for (const workload::Operation& one : run->history.operations) {
-    if (!one.is_final) times.push_back(one.returned.value_or(run->history.end) - one.called);
+  Meter meter(workload);
+  const auto history = history_of(subject, *plan, meter);
+  if (!history) return std::unexpected(history.error());
+  std::size_t requests = 0;
+  std::vector<core::Duration> times;  // of the served requests
+  for (const workload::Operation& one : history->operations) {
+    if (one.is_final) continue;
+    ++requests;
+    if (workload.is_served(one)) times.push_back(*one.returned - one.called);
   }
-  if (times.empty()) return std::unexpected("the run had no requests");
+  if (times.empty()) return std::unexpected("the run served no request");
   std::ranges::sort(times);
-  const auto median = std::chrono::round<std::chrono::milliseconds>(times[times.size() / 2]);
-  return "Cost in one run without faults:\n" +
-         figure_line("messages per request", ratio_text(meter.messages, std::ssize(times))) +
-         figure_line("saves per request", ratio_text(meter.saves, std::ssize(times))) +
-         figure_line("median response time (ms)", std::to_string(median.count())) +
+  std::string time_line =
+      figure_line("median response time (ms)", ms_text(times[times.size() / 2]));
+  if (workload.spread_time) {
+    const auto spread = measure_spread(subject, given);
+    if (!spread) return std::unexpected(spread.error());
+    time_line = figure_line("longest time to reach all nodes (ms)", ms_text(*spread));
+  }
+  std::string heading = "Cost in one run without faults";
+  if (times.size() < requests) {
+    heading += ", which served only " + std::to_string(times.size()) + " of " +
+               std::to_string(requests) + " requests";
+  }
+  return heading + ":\n" +
+         figure_line("messages per served request", ratio_text(meter.messages, std::ssize(times))) +
+         figure_line("saves per served request", ratio_text(meter.saves, std::ssize(times))) +
+         time_line +
          figure_line("messages per idle second",
                      ratio_text(meter.idle_messages, idle_time.count()));
 }

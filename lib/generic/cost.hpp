@@ -10,6 +10,6 @@ namespace generic {
 
 /// A heading, and then an indented line for each figure, which ends in its value. The error is a
 /// sentence.
-std::expected<std::string, std::string> cost_of(const Subject& subject, sim::Settings given);
+std::expected<std::string, std::string> cost_of(const Subject& subject, const sim::Settings& given);
 
 }  // namespace generic

@@ -104,6 +104,24 @@ class SetChecker {
   Violations found_;
 };
 
+/// The age of the oldest value that any read lacked. A read that waits for a value lacks none, so
+/// the time that a read takes counts too.
+core::Duration spread_time(const SetNames& names, const History& history) {
+  core::Duration longest{};
+  for (const Operation& read : history.operations) {
+    if (read.request.type() != "read" || read.outcome() != Outcome::ok) continue;
+    longest = std::max(longest, *read.returned - read.called);
+    const std::vector<Json>& values = read.reply[names.elements].items();
+    const std::set<Json> seen(values.begin(), values.end());
+    for (const Operation& add : history.operations) {
+      if (read.called - add.called <= longest) break;
+      if (add.request.type() != names.add || add.outcome() != Outcome::ok) continue;
+      if (!seen.contains(add.request[names.element])) longest = read.called - add.called;
+    }
+  }
+  return longest;
+}
+
 }  // namespace
 
 Workload set_workload(const std::string& name, const SetNames& names) {
@@ -127,6 +145,7 @@ Workload set_workload(const std::string& name, const SetNames& names) {
       .final_requests = [=](const Draw&) { return std::vector{read}; },
       .check = [=](const Settings& settings,
                    const History& history) { return SetChecker(names, settings, history).run(); },
+      .spread_time = [=](const History& history) { return spread_time(names, history); },
   };
 }
 

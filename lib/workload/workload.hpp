@@ -117,6 +117,9 @@ struct Workload {
   bool serves_every_kind = true;
   /// Names a request's kind for `served`, where its type says too little.
   std::function<std::string(const Json& request)> kind_of = {};
+  /// The longest time that a write took to show in every node's reply to `read`. With this, the
+  /// cost table reports that time instead of the response time.
+  std::function<core::Duration(const History&)> spread_time = {};
 
   bool is_served(const Operation& operation) const {
     return is_result(result_errors, operation.request, operation.reply);

@@ -63,5 +63,5 @@ test('a custom protocol fails, is drawn, and then passes [short]', { timeout: 90
   }, REPAIRED);
   await press(/^Check$/);
   assert.match(await report('passed').innerText(), /^Passed 200 simulated runs/);
-  assert.match(await page.locator('.ex-cost').innerText(), /saves per request\s+1\.0/);
+  assert.match(await page.locator('.ex-cost').innerText(), /saves per served request\s+1\.0/);
 });

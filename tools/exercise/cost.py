@@ -8,6 +8,7 @@ from stages import ROOT
 
 FIGURES = re.compile(r"(?m)^Cost in .*(?:\n  .* [\d.]+$)+")
 COLUMN = 8
+EXPLANATION = 'What the figures count: src/reference/node-api.md, "What a protocol costs"'
 
 
 def figures_in(text: str) -> list[str]:
@@ -35,3 +36,4 @@ def print_comparison(exercise: Exercise, simulator: list[str]) -> None:
         print(f"\n{heading}\n{'yours':>{len(lines[0])}}{'ours':>{COLUMN}}")
         for line, value in zip(lines, ours, strict=True):
             print(f"{line}{value:>{COLUMN}}")
+        print(EXPLANATION)

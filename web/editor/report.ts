@@ -11,6 +11,7 @@ import type { Workspace } from "./workspace.ts";
 
 type State = "idle" | "busy" | "passed" | "failed";
 
+const ABOUT_COST = 'src/reference/node-api.md, "What a protocol costs"';
 const OUTDATED = "You have edited your code since this run started.";
 const OUTDATED_PASS = "An earlier version of your code passed. Press Check to test this one.";
 
@@ -170,7 +171,8 @@ export class Report {
   }
 
   showCost(output: string, ours: string[]): void {
-    this.#explanation.append(costTable(output, ours) ?? "");
+    const table = costTable(output, ours);
+    if (table) this.#explanation.append(table, element("p", {}, "What the figures count: ", linkToPage(ABOUT_COST)));
   }
 
   showRemark(text: string): void {

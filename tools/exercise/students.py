@@ -7,8 +7,8 @@ from collections.abc import Sequence
 from pathlib import Path, PurePath
 
 RESULTS_MARK = ".lab-grades"  # in a folder that `grade` wrote
-CLUTTER = re.compile(r"\..*|__MACOSX|__pycache__|node_modules|venv|Thumbs\.db|desktop\.ini|.*Zone\.Identifier",
-                     re.DOTALL)
+CLUTTER = re.compile(r"\..*|__MACOSX|__pycache__|node_modules|venv|Thumbs\.db|desktop\.ini|.*Zone\.Identifier"
+                     r"|submission_metadata\.yml", re.DOTALL)  # the last is from Gradescope
 ARCHIVE = re.compile(r"\.(zip|7z|rar|t[gx]z|tar|(tar\.)?(gz|bz2|xz|zst))$", re.IGNORECASE)
 # Moodle exports a folder STUDENT_USER_assignsubmission_KIND, or puts that name and _ before each file.
 MOODLE = re.compile(r"(?P<student>.+?)(_(?P<user>\d+))?_assignsubmission_[a-z]*_?(?P<file>.*)")

@@ -45,6 +45,7 @@ class Phone : public lab::Node {
 
   void on_request(const lab::Caller& caller, const Edit& edit) {
     // ANCHOR: exercise-lost-edit-on_request
+    // The stored caption has the highest timestamp that this node has seen.
     on_message(id, State{state_.time + 1, id, edit.caption});
     // ANCHOR_END: exercise-lost-edit-on_request
     reply(caller, EditOk{});

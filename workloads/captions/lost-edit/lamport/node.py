@@ -46,6 +46,7 @@ class Phone(Node):
         if isinstance(request, Read):
             return self.reply(caller, ReadOk([self.state.caption] if self.state.time else []))
         # ANCHOR: exercise-lost-edit-on_request
+        # The stored caption has the highest timestamp that this node has seen.
         self.on_message(self.id, State(self.state.time + 1, self.id, request.caption))
         # ANCHOR_END: exercise-lost-edit-on_request
         self.reply(caller, EditOk())

@@ -25,6 +25,7 @@ class Phone extends Node<Request, State, Reply> {
       return;
     }
     // ANCHOR: exercise-lost-edit-onRequest
+    // The stored caption has the highest timestamp that this node has seen.
     this.onMessage(this.id, { type: "state", time: this.state.time + 1, node: this.id, caption: request.caption });
     // ANCHOR_END: exercise-lost-edit-onRequest
     this.reply(caller, { type: "edit_ok" });

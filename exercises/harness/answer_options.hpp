@@ -1,6 +1,7 @@
 // The flags by which tools/exercise and the book's editor tell a harness how to run an answer:
 //
-//   --fresh-globals   the --core command can reload its program, and does so when a node starts
+//   --fresh-globals   the --core command can reload its program, and does so when a node starts;
+//                     before `core`, it makes a workload's C++ answer such a command
 //   --in-check        a run's time limit includes the command's time, and reaching it ends all runs
 #pragma once
 

@@ -46,8 +46,8 @@ class Process {
   /// silent one is sent SIGINT, at which Python and `node --trace-sigint` print their stack.
   std::expected<std::string, std::string> ask(std::string_view line);
 
-  /// Makes the interpreter load its program again, with fresh globals. The request is an empty
-  /// line, which gets no response. Only tools/exercise/preload/fresh_globals.* understands it.
+  /// Makes it load its program again, with fresh globals. The request is an empty line, which gets
+  /// no response. Only the answers that tools/exercise runs with --fresh-globals understand it.
   void reload();
 
  private:

@@ -77,6 +77,15 @@ class Debug(AnswerTest):
         self.expect("'n2'", "p self.id")
         self.assertIn("has no node 99", self.run_tool("debug", "spread-tags", "--node", "99", status=1))
 
+    def test_a_static_variable_of_a_cpp_protocol_is_erased_as_in_the_check(self):
+        self.answer("relay", "c++", ("class Shop", "int starts = 0;\nclass Shop"),
+                    ("    orders_ = load", "    ++starts;\n    orders_ = load"), ('save("outbox", outbox_);', ""))
+        self.start("relay", "--node", "1")
+        self.expect(r"the shrunk run of seed \d+.*Shop::on_start.*\(gdb\) ")
+        self.expect(r"Breakpoint \d+ at.*\(gdb\) ", "delete\nbreak Shop::on_start")
+        self.expect(r"executing new program.*Shop::on_start.*\(gdb\) ", "c")
+        self.expect(r"= 0\s", "print starts")
+
     def test_a_check_rejects_a_breakpoint_and_the_debugger_stops_only_there(self):
         file = self.answer("hand-out", "python", ("        leased: list", "        breakpoint()\n        leased: list"))
         self.assertRegex(self.check("hand-out", 1),

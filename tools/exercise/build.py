@@ -19,6 +19,7 @@ import compiler_warnings
 import crashes
 import limits
 import progress
+import shared_state
 import sources
 from answers import BUILD, HOMES, Answer
 from compiler_errors import first_error
@@ -125,6 +126,7 @@ def build(answers: Sequence[Answer], others: Sequence[str] = ()) -> Built:
             words = words.replace(str(one.link), str(one.folder))
             if status == 0:
                 keep_programs(one, targets)
+                shared_state.record_statics(one)
         if status != 0:
             error = first_error(without_progress(words), [file for one in in_cpp for file in one.own_files])
             return Built(error or f"the build ended with status {status}")

@@ -39,17 +39,20 @@ class Run:
 def debug(exercise: Exercise, test: str | None, seed: int | None, node: int | None, for_vscode: bool) -> int:
     """Replaces this process with the debugger, unless there is an error or `for_vscode` is set."""
     answer = Answer(exercise, commands.MINE / exercise.name, is_debugged=True)
-    if node is not None and answer.is_compiled:
-        raise Broken("--node is for Python and TypeScript. In gdb, give the breakpoint a condition instead.")
     if status := check.prepare(answer, check.Results()):
         return status
+    if node is not None and answer.is_linked:
+        raise Broken("--node is for Python and TypeScript. In gdb, give the breakpoint a condition instead.")
     build.make_homes([answer])
     os.environ["PYTHONBREAKPOINT"] = "0"  # until the debugger runs
     with progress.showing("looking for the failure"):
         run = test_named(answer, test) if test else first_failure(answer) if seed is None else run_of(answer, seed)
     print(f"Debugging {run.title}.")
-    if answer.is_compiled:
+    if answer.is_linked:
         session = debuggers.gdb(run.command, stops_in(answer), answer.folder)
+    elif answer.is_compiled:
+        inputs = record_inputs(answer, run, node)
+        session = debuggers.gdb(answer.compiled_core, stops_in(answer), answer.folder, inputs)
     else:
         start = debuggers.pdb if exercise.language == "python" else debuggers.node_inspector
         session = start(answer, record_inputs(answer, run, node), stops_in(answer))
@@ -124,7 +127,7 @@ def output_of(command: list[str]) -> str:
 def record_inputs(answer: Answer, run: Run, node: int | None) -> Path:
     """Writes the lines that the answer's processes receive in this run to a file, one process after another. An answer
     is deterministic, so one process can repeat them all in a debugger, with no simulator waiting for its responses."""
-    core = answer.interpreting(answer.simulated_scripts)
+    core = answer.simulated_core
     with tempfile.TemporaryDirectory() as folder:
         # tee writes to the file first, because the process may be killed as soon as it has responded.
         recording = shlex.join(["exec", "bash", "-c", f'{core} < <(tee /dev/fd/3 3>&1 >"$0/$$")', folder])

@@ -1,6 +1,7 @@
 """How each language's debugger is started, in a terminal and in VS Code. Their scripts are in debugger_scripts/."""
 
 import json
+import shlex
 import shutil
 import socket
 from pathlib import Path
@@ -23,15 +24,18 @@ class Session(NamedTuple):
     vscode: dict[str, object]  # for launch.json; the reader sets the breakpoints there
 
 
-def gdb(command: list[str], stops: list[Stop], folder: Path) -> Session:
+def gdb(command: list[str], stops: list[Stop], folder: Path, inputs: Path | None = None) -> Session:
+    """With `inputs`, the command reads that file, and its responses are discarded."""
     setup = f"source {SCRIPTS / 'gdb_setup.py'}"
     # The compiler may have reached the folder through a symbolic link of the same name.
     places = [f"'{Path(stop.file).relative_to(folder.parent)}':{stop.line}" for stop in stops]
+    redirection = ["<", str(inputs), ">", "/dev/null"] if inputs else []
+    run = f"run {shlex.join(command[1:])} < {shlex.quote(str(inputs))} > /dev/null" if inputs else "run"
     return Session(
-        ["gdb", "-quiet", "-ex", setup, "-ex", f"python start({folder.name!r}, {places!r})", "-ex", "run",
+        ["gdb", "-quiet", "-ex", setup, "-ex", f"python start({folder.name!r}, {places!r})", "-ex", run,
          "--args", *command],
         "next, step, continue, print EXPRESSION, info locals, backtrace, quit",
-        {"type": "cppdbg", "MIMode": "gdb", "program": command[0], "args": command[1:],
+        {"type": "cppdbg", "MIMode": "gdb", "program": command[0], "args": [*command[1:], *redirection],
          "setupCommands": [{"text": "-enable-pretty-printing"}, {"text": setup}]})
 
 

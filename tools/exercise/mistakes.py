@@ -81,8 +81,9 @@ def listed(lines: list[str], answer: Answer) -> list[str]:
 def tell_shared_state(answer: Answer) -> None:
     """Follows the explanation of a failure, because such variables are often harmless."""
     if variables := shared_state.variables_of(answer):
-        print("\nYour code has global or static variables:", *listed(variables, answer),
-              commands.filled(shared_state.ADVICE), sep="\n")
+        advice = shared_state.ADVICE_IF_RELOADED if answer.reloads else shared_state.ADVICE
+        print("\nYour code has global or static variables:", *listed(variables, answer), commands.filled(advice),
+              sep="\n")
 
 
 def explain_failure(answer: Answer) -> None:

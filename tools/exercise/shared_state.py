@@ -5,14 +5,18 @@ import re
 import subprocess
 from pathlib import Path
 
+import commands
 import sources
-from answers import Answer
+from answers import STATICS, Answer
+from editors import DIAGNOSTICS
 from stages import CPP
 from waiting import NOT_CODE, Rule
 
 ADVICE = ("If your code changes any of them, that may cause this failure, and a replay may differ. The check runs all "
           "your objects in one process, so they share these variables, even across crashes and runs. Keep an object's "
           "state in its own members.")
+ADVICE_IF_RELOADED = ("If your code relies on any of them, that may cause this failure. As on real machines, each node "
+                      "has its own copy, and a crash erases it. Only what a node saves survives.")
 
 # The book's editor uses these patterns too, so they must also be valid in JavaScript.
 PYTHON_FUNCTION = r"(?<![^\n])([ \t]*)(async )?def .*(\n\1[ \t)].*|\n[ \t]*(?=\n))*"
@@ -43,21 +47,33 @@ def in_script(answer: Answer) -> list[str]:
 def in_cpp(answer: Answer) -> list[str]:
     """The global and static variables. A constant with a constructor looks like a variable to nm."""
     objects = answer.object_folder.rglob("*.o")
-    symbols = subprocess.run(["nm", "--demangle", "--line-numbers", "--defined-only", *objects], capture_output=True,
-                             text=True, errors="replace", check=False).stdout
+    confining = answer.sandbox.for_compiler([answer.object_folder]) if answer.sandbox else []
+    symbols = subprocess.run([*confining, "nm", "--demangle", "--line-numbers", "--defined-only", *objects],
+                             capture_output=True, text=True, errors="replace", check=False).stdout
     own = {f"{folder}/{file.name}" for file in answer.own_files for folder in (answer.folder, answer.link)}
-    return [f"{Path(file).name}:{line}: {name.rpartition('::')[2].partition('[')[0]}"
-            for name, file, line in re.findall(r"(?m)^\w+ [bBdDuV] (.*)\t(.*):(\d+)$", symbols)
-            if os.path.normpath(file) in own and "lab_names" not in name
-            and not declares_constant(Path(file), int(line))]
+    found = [(Path(file), int(line), re.sub(r"(<.*>|\[.*\])$", "", symbol).rpartition("::")[2])
+             for symbol, file, line in re.findall(r"(?m)^\w+ [bBdDuV] (.*)\t(.*):(\d+)$", symbols)
+             if os.path.normpath(file) in own and "lab_names" not in symbol]
+    found += [(file, line, name) for file in answer.own_files  # nm knows no lines for these
+              for line, text in enumerate(sources.text_of(file).split("\n"), start=1)
+              for name in re.findall(r"^[^/]*\bthread_local\b[^=;{(]*\b(\w+) *[=;{(]", text)]
+    return [f"{file.name}:{line}: {name}" for file, line, name in found if not declares_constant(file, line, name)]
 
 
-def declares_constant(file: Path, line: int) -> bool:
-    text = "".join(sources.text_of(file).split("\n")[line - 1 : line])
-    return bool(re.match(r"\s*((static|inline) )*const(expr)? ", text))
+def declares_constant(file: Path, line: int, name: str) -> bool:
+    """`line` has the name, but the declaration may begin earlier."""
+    text = "\n".join(sources.text_of(file).split("\n")[max(0, line - 3) : line + 1])
+    return bool(re.search(DIAGNOSTICS["cpp_constant"].replace("NAME", re.escape(name)), re.sub("//.*", "", text)))
+
+
+def record_statics(answer: Answer) -> None:
+    """For Answer.statics. Call it while the answer's object files are current."""
+    if answer.exercise.is_workload:
+        commands.write_files({STATICS: "\n".join(in_cpp(answer))}, answer.home)
 
 
 def variables_of(answer: Answer) -> list[str]:
-    if answer.is_compiled:
-        return [] if answer.sandbox else in_cpp(answer)  # a graded answer's nodes have a process each
-    return [] if answer.reloads else in_script(answer)
+    if not answer.is_compiled:
+        return [] if answer.reloads else in_script(answer)
+    # A graded answer's nodes have a process each.
+    return answer.statics if answer.exercise.is_workload or answer.sandbox else in_cpp(answer)

@@ -9,6 +9,7 @@ import { unpack } from "./archive.ts";
 import { errorsIn, warningsIn } from "./diagnostics.ts";
 import type { CppBuild } from "./exercise.ts";
 import { FILLING_ALLOCATOR } from "./memory_fill.ts";
+import { mutableStatics } from "./statics.ts";
 
 /** Without files, the request only downloads the compiler. */
 export interface Compilation {
@@ -16,12 +17,14 @@ export interface Compilation {
   files?: Files;
   /** Makes a loop that runs very long crash with its line. */
   guardsLoops?: boolean;
+  findsStatics?: boolean;
 }
 
 export interface Compiled {
   module?: WebAssembly.Module;
   errors?: string;
   warnings?: string;
+  statics?: string[];
 }
 
 const FLAGS = `-std=c++23 -fno-exceptions -O0 -ferror-limit=3 -ftemplate-backtrace-limit=0 -fno-color-diagnostics
@@ -81,7 +84,7 @@ function prefixOf(files: Files): string {
 
 let precompiled: { key: string; tree?: Tree } | undefined;
 
-serve<Compilation, Compiled>(async ({ build, files, guardsLoops }, alive) => {
+serve<Compilation, Compiled>(async ({ build, files, guardsLoops, findsStatics }, alive) => {
   const download = commands.clang(undefined, {}, { fetchProgress() {} });
   const [tree] = await Promise.all([treeOf(["patched", build.archive]), download]);
   if (!files) return {};
@@ -114,7 +117,12 @@ serve<Compilation, Compiled>(async ({ build, files, guardsLoops }, alive) => {
     // The answer comes first, so that it replaces the shipped class of the same name.
     const linked = await commands["wasm-ld"]([...LINK, ...build.objects], compiled, options);
     const module = await WebAssembly.compile(linked?.["answer.wasm"] as Uint8Array<ArrayBuffer>);
-    return { module, warnings: warningsIn(output, files) };
+    let symbols = "";
+    const stdout = (bytes: Uint8Array | null) => {
+      if (bytes) symbols += decoder.decode(bytes, { stream: true });
+    };
+    if (findsStatics) await commands.objdump(["-t", "-C", "answer.o"], compiled, { ...options, stdout });
+    return { module, warnings: warningsIn(output, files), statics: mutableStatics(symbols, files) };
   } catch (error) {
     if (!(error instanceof Exit)) throw error;
     return { errors: errorsIn(output, files) };

@@ -16,6 +16,8 @@ export interface Core {
   /** These precede the arguments of every command. */
   flags: string[];
   script?: Script;
+  /** The variables of a C++ protocol that a simulated crash does not erase, because they are global or static. */
+  statics?: string[];
 }
 
 export interface Command {

@@ -9,9 +9,13 @@
 // So may `--problem COMMAND`, a process that has the Problem instead of --core, or
 // `--given COMMAND`, which also runs the nodes that it has a class for.
 // ../answer_options.hpp has two more flags.
+#include <unistd.h>
+
 #include <algorithm>
+#include <cerrno>
 #include <cstdio>
 #include <cstdlib>
+#include <cstring>
 #include <iostream>
 #include <memory>
 #include <set>
@@ -89,11 +93,30 @@ int reject(const std::string& why) {
   return sim::exit_usage;
 }
 
-int serve_lines(const generic::Endpoint& endpoint) {
+/// If the next line is empty, starts this program again, which erases the answer's statics: see
+/// child::Process::reload(). That would lose any buffered input, so this reads only one byte.
+void restart_on_request([[maybe_unused]] char** argv, [[maybe_unused]] std::FILE* responses) {
+#ifndef __wasi__
+  std::fflush(stdin);  // returns the buffered lines to a file; a host has not sent any yet
+  unsigned char first = 0;
+  if (::read(STDIN_FILENO, &first, 1) != 1) return;
+  if (first != '\n') {
+    std::ungetc(first, stdin);
+    return;
+  }
+  ::dup2(::fileno(responses), STDOUT_FILENO);
+  std::fclose(responses);
+  ::execv(argv[0], argv);
+  generic::give_up(std::string("the answer cannot be started again: ") + std::strerror(errno));
+#endif
+}
+
+int serve_lines(const generic::Endpoint& endpoint, bool can_restart, char** argv) {
   std::FILE* const responses = child::reserve_stdout();
   for (std::string line; std::getline(std::cin, line);) {
     std::fprintf(responses, "%s\n", endpoint(line).c_str());
     std::fflush(nullptr);
+    if (can_restart) restart_on_request(argv, responses);
   }
   return 0;
 }
@@ -203,7 +226,7 @@ int main(int argc, char** argv) {
     exercise::use_answer();
   }
   if (asked.words.size() == 2 && asked.words[1] == std::string_view("core")) {
-    return serve_lines(endpoint());
+    return serve_lines(endpoint(), process.can_reload, argv);
   }
   // A crash would lose collected prints, so the run that traces it lets them through.
   if (std::getenv("LAB_CRASH_TRACE") == nullptr) sys::show_prints();

@@ -1,15 +1,14 @@
-// Where the reader last worked, and where "Continue" therefore leads. Using an editor, a playground or a checkbox moves
-// the place at once. Reading moves it after a while, but never in a search result or a shared run, so that looking
-// something up does not.
+// Where the reader last worked, and where "Continue" therefore leads. Using an editor, a playground, a question or a
+// checkbox moves the place at once, but watching somebody else's run does not. Reading moves it after a while, but
+// never in a search result or a shared run, so that looking something up does not.
 /// <reference path="progress.js" />
 // biome-ignore lint/correctness/noUnusedVariables: the other scripts use it
 const place = (() => {
   const KEY = 'course-last-page';
-  /** Holds TIME PLACE. An older copy of the course moves the place without it, so it counts only for that place. */
   const TIME_KEY = 'course-last-page-time';
   const READING_ON_MS = 1000;
   const READING_ELSEWHERE_MS = 60_000;
-  const WORK = 'lab-exercise, lab-playground, .mark, #next ~ p a';
+  const WORK = 'lab-exercise, lab-playground, .choice, .mark, #next ~ p a';
   /** @typedef {{name: string, title: string}} Page */
 
   const pages = [...document.querySelectorAll('a')]
@@ -24,7 +23,7 @@ const place = (() => {
   const headingInView = () =>
     headings().findLast((one) => one.getBoundingClientRect().top < innerHeight * (one.matches(':target') ? 1 : 0.5));
   const isSaved = () => Boolean(stored.load(KEY));
-  const forget = () => stored.save({ [KEY]: '' });
+  const forget = () => stored.save({ [KEY]: '', [TIME_KEY]: null });
   /** @type {(list: Page[], value?: string | null) => number} -1 if the place is on none of these pages */
   const indexIn = (list, value = stored.load(KEY)) => list.findIndex(({ name }) => name === value?.split('#')[0]);
   /** @type {(section: string, exercise: string) => boolean} */
@@ -55,7 +54,8 @@ const place = (() => {
 
   /** @type {(load: (key: string) => string | null | undefined) => number} NaN if the place has no time */
   function timeOf(load) {
-    const [, time, value] = load(TIME_KEY)?.match(/^(\d+) (.*)/) ?? [];
+    // Stored data may have a place after the time, which then counts only for that place.
+    const [, time, value = load(KEY)] = load(TIME_KEY)?.match(/^(\d+)(?: (.*))?$/) ?? [];
     return value === load(KEY) ? Number(time) : NaN;
   }
 
@@ -73,7 +73,7 @@ const place = (() => {
   }
 
   /** @param {string} value */
-  const moveTo = (value) => stored.save({ [KEY]: value, [TIME_KEY]: `${Date.now()} ${value}` });
+  const moveTo = (value) => stored.save({ [KEY]: value, [TIME_KEY]: String(Date.now()) });
 
   /** @type {(heading: Element | undefined, edited?: string) => void} */
   function save(heading, edited) {
@@ -89,6 +89,9 @@ const place = (() => {
     let isLookingUp = new URLSearchParams(location.search).has('highlight') || location.hash.startsWith('#play=');
     let timer = 0;
     let section = headingInView();
+    addEventListener('hashchange', () => {
+      isLookingUp ||= location.hash.startsWith('#play=');
+    });
     addEventListener('scroll', () => {
       if (isLookingUp || section === headingInView()) return;
       section = headingInView();
@@ -99,7 +102,8 @@ const place = (() => {
     /** @param {Event} event */
     function onWork(event) {
       const widget = event.target instanceof Element && event.target.closest(WORK);
-      if (!widget) return;
+      const isPassing = event instanceof KeyboardEvent && ['Tab', 'Shift'].includes(event.key);
+      if (!widget || isPassing || widget.querySelector(':scope > .pg-not-own')) return;
       clearTimeout(timer);
       delay = READING_ELSEWHERE_MS;
       isLookingUp = false;

@@ -63,7 +63,20 @@ const course = (() => {
     const top = anchor?.getBoundingClientRect().top ?? 0;
     stored.save({ [SETTINGS[name].key]: value });
     apply();
-    if (anchor) scrollBy(0, anchor.getBoundingClientRect().top - top);
+    if (!anchor) return;
+    scrollBy(0, anchor.getBoundingClientRect().top - top);
+    if (anchor.getBoundingClientRect().bottom < 0) anchor.scrollIntoView({ block: 'center' }); // a fold has closed
+  }
+
+  /** What the reader is looking at: a heading, or else a block that no setting folds or moves. */
+  function passageInView() {
+    const blocks = [...document.querySelectorAll('main > :not(.bench), .bench > *')].filter((block) => {
+      const { top, bottom } = block.getBoundingClientRect();
+      return bottom > 0 && top < innerHeight;
+    });
+    /** @param {string} selector */
+    const first = (selector) => blocks.find((block) => block.matches(selector));
+    return first('h1, h2, h3') ?? first(':not(.way, lab-exercise)') ?? blocks[0];
   }
 
   /**
@@ -82,7 +95,7 @@ const course = (() => {
     const entries = Object.entries(options).map(([value, text]) => new Option(text, value));
     // With autocomplete, Back would restore the value that the menu had when the reader left the page.
     const select = make('select', { ariaLabel: label, title: label, autocomplete: 'off' }, ...entries);
-    select.onchange = () => choose(name, select.value);
+    select.onchange = () => choose(name, select.value, passageInView());
     select.onkeydown = (event) => event.stopPropagation(); // mdBook would turn the page
     follow((now) => {
       select.value = now[name];

@@ -139,6 +139,7 @@
     const themes = [...document.querySelectorAll('.theme')];
     merge(course.THEME_KEY, 'The theme', (name) => themes.find(({ id }) => id === `mdbook-theme-${name}`)?.textContent);
     const route = routes.parse(writes[routes.KEY] ?? null) ?? routes.followed();
+    writes[place.TIME_KEY] ??= null; // this browser's time does not belong to the file's place
     if (!place.isNewer(items, route?.pages)) for (const key of [place.KEY, place.TIME_KEY]) delete writes[key];
   }
 

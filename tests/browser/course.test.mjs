@@ -204,6 +204,38 @@ test("looking something up does not set a new visitor's place, but reading the f
   }
 });
 
+test('answering a question moves the place, but playing a shared run does not', TIMEOUT, async (context) => {
+  const page = await front(context);
+  const place = async () => (await storage(page))['course-last-page'];
+  await page.goto(`${site.root}fundamentals/03-queue-pattern.html`);
+  await page.locator('#self-check ~ .choice summary').first().click();
+  const answered = await place();
+  assert.equal(answered.split('#')[1], await page.locator('#self-check ~ h3').first().getAttribute('id'));
+
+  const shared = readFileSync('web/tests/released/links-7242259.txt', 'utf8').match(/.*#play=sleeping-worker&.*/)[0];
+  await page.goto(site.root + shared);
+  const frame = page.locator('lab-playground[name=sleeping-worker] .pg-frame:not([aria-busy])');
+  const play = () => frame.getByRole('button', { name: /^Play/ }).first().click({ timeout: 0 });
+  await play();
+  assert.equal(await place(), answered);
+  await frame.getByRole('button', { name: 'Start over' }).click();
+  await play();
+  assert.equal((await place()).split('#')[0], shared.split('#')[0]);
+});
+
+test('changing a setting in the menu bar keeps the passage in view', async (context) => {
+  const page = await front(context);
+  for (const url of ['fundamentals/04-queue-implementation.html', 'data-store/07-quorum.html']) {
+    await visit(page, site.root + url);
+    const heading = page.locator('#self-check');
+    await heading.evaluate((one) => scrollBy(0, one.getBoundingClientRect().top - 100));
+    for (const [label, value] of [['Where', 'machine'], ['Language of', 'python'], ['Where', 'browser']]) {
+      await page.locator('.settings').getByLabel(label).selectOption(value);
+      assert.ok(Math.abs((await heading.boundingBox()).y - 100) < 5, `${url}: ${value}`);
+    }
+  }
+});
+
 test('"Continue" returns to an exercise edited on a finished page, until it is done', TIMEOUT, async (context) => {
   const chapter = 'fundamentals/01-what-is-ds.html';
   const page = await front(context, { 'course-done': JSON.stringify([chapter]) });

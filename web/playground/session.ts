@@ -100,7 +100,7 @@ export class Session {
   /** Opens the run in the URL's fragment, and returns whether that is meant for this playground. */
   followLink(): boolean {
     const { name, scenario } = this.#setup;
-    const failure = "This link cannot be opened, so the playground is unchanged.";
+    const failure = "This link cannot be opened, so the playground is unchanged. It may be incomplete.";
     try {
       const shared = name && parseFragment(location.hash, name, scenario);
       if (!shared) return false;
@@ -137,6 +137,7 @@ export class Session {
   #show(state: State, now: number): void {
     const { scenario, command } = this.#setup;
     this.#state = state;
+    this.viewer.element.classList.toggle("pg-not-own", !state.isOwn); // for theme/place.js
     this.viewer.transport.pauses = pausesOf(scenario, state.outcome);
     this.viewer.load(state.outcome.recording, command(state.outcome.attempt.stage), now);
   }
@@ -250,7 +251,7 @@ export class Session {
   async #share(name: string): Promise<void> {
     const ms = Math.ceil(this.viewer.transport.now / 1000);
     const { outcome, isOwn } = this.#state;
-    history.replaceState({ isOwnRun: isOwn }, "", fragmentOf(name, { ...outcome.attempt, ms }));
+    history.replaceState({ isOwnRun: isOwn }, "", location.pathname + fragmentOf(name, { ...outcome.attempt, ms }));
     try {
       await navigator.clipboard.writeText(location.href);
       this.#notify("The link to this run is copied.");

@@ -16,6 +16,7 @@ import { listOf } from './headline.js';
  * @property {number} [peer]
  * @property {string} [detail]
  * @property {number} [term] or epoch
+ * @property {number} [since] when the node's unbroken sequence of events began; extendHistory adds it
  *
  * @typedef {NodeEvent & {node: number, step: number, text: string, mood?: Mood}} Described
  */
@@ -57,16 +58,18 @@ function isRoutine({ kind, peer }, history) {
 
 /**
  * Adds a node's latest events to those that the page has seen. Without a majority the same pre-votes repeat forever,
- * and only the first round is kept.
+ * and only the first round is kept. If two reports share no event, the node has restarted, or may have done so unseen.
  * @type {(history: NodeEvent[], latest: NodeEvent[], previous: NodeEvent[]) => NodeEvent[]}
  */
 export function extendHistory(history, latest, previous) {
   const all = [...history];
+  /** @param {NodeEvent} event */
+  const isKnown = (event) => previous.some(({ number, at_ms }) => number === event.number && at_ms === event.at_ms);
+  const since = latest.some(isKnown) ? history.at(-1)?.since : latest[0]?.at_ms;
   for (const event of latest) {
-    if (isRoutine(event, all)) continue;
-    if (previous.some(({ number, at_ms }) => number === event.number && at_ms === event.at_ms)) continue;
+    if (isRoutine(event, all) || isKnown(event)) continue;
     const preVotes = all.slice(all.findLastIndex((old) => !isPreVote(old)) + 1);
-    if (!preVotes.some(({ line }) => line === event.line)) all.push(event);
+    if (!preVotes.some(({ line }) => line === event.line)) all.push({ ...event, since });
   }
   return all.slice(-MAX_HISTORY);
 }
@@ -88,8 +91,10 @@ function withVotesBeforeFollows(history) {
   /** @type {NodeEvent[]} */
   const ordered = [];
   for (const event of history) {
-    const { kind, peer, term } = event;
-    const index = ordered.findIndex((old) => old.kind === 'follow' && old.peer === peer && old.term === term);
+    const { kind, peer, term, since } = event;
+    const index = ordered.findIndex(
+      (old) => old.kind === 'follow' && old.peer === peer && old.term === term && old.since === since,
+    );
     if (kind === 'vote' && index >= 0) ordered.splice(index, 0, { ...event, at_ms: ordered[index].at_ms });
     else ordered.push(event);
   }
@@ -110,7 +115,8 @@ function inCausalOrder(queues) {
 }
 
 /**
- * Nodes that do the same one after another share a line.
+ * Nodes that do the same one after another share a line. Once every node has restarted, the earlier events are left
+ * out: they belong to another run, which may have used the same terms.
  * @param {{id: number, history?: NodeEvent[]}[]} nodes
  * @param {string} prefix of the nodes' names
  * @param {string} [termName] what the system calls a term
@@ -119,7 +125,10 @@ function inCausalOrder(queues) {
 export function timelineOf(nodes, prefix, termName = 'term') {
   /** @type {(Described & {nodes: Set<string>})[]} */
   const lines = [];
-  const queues = nodes.map(({ id, history = [] }) => withVotesBeforeFollows(history).map((one) => describe(id, one)));
+  const runStart = Math.min(...nodes.flatMap(({ history = [] }) => history.slice(-1)).map(({ since = 0 }) => since));
+  const queues = nodes.map(({ id, history = [] }) =>
+    withVotesBeforeFollows(history.filter(({ at_ms }) => at_ms >= runStart)).map((one) => describe(id, one)),
+  );
   for (const event of inCausalOrder(queues)) {
     const last = lines.at(-1);
     const isSame = last?.text === event.text && last.term === event.term && event.at_ms - last.at_ms < MERGE_WITHIN_MS;
@@ -129,7 +138,7 @@ export function timelineOf(nodes, prefix, termName = 'term') {
   const inTerm = (term = 0) => (term ? ` (${termName} ${term})` : '');
   /** @type {(names: Set<string>, text: string) => string} */
   const sentence = (names, text) =>
-    `${listOf([...names].sort())} ${names.size > 1 ? text.replace(': it ', ': each ') : text}`;
+    `${listOf([...names].sort())} ${names.size > 1 ? text.replace(/: its? /, ': each ') : text}`;
   return lines.slice(-MAX_SHOWN).reverse().map(({ node, nodes: names, number, at_ms, term, text, mood }) => ({
     id: `${node} ${at_ms} ${number}`,
     time: new Date(at_ms).toLocaleTimeString('en-GB'),

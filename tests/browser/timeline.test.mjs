@@ -38,6 +38,16 @@ test('a vote that waited for the disk comes before the follow of its own term [s
   ]);
 });
 
+test('a vote stays after a restart, and the earlier run goes once every node has restarted [short]', () => {
+  const before = eventsOf(['start', 'follow 3']);
+  for (const lines of [['start', 'vote 3', 'follow 3'], ['vote 3', 'follow 3']]) { // the page may miss the start
+    const history = extendHistory(extendHistory([], before, []), eventsOf(lines, 5000), before);
+    const [newest, next] = timelineOf([{ id: 1, history }, { id: 2, history: eventsOf(['start']) }], 'n');
+    assert.deepEqual([next.text, newest.text], ['n1 voted for n3.', 'n1 followed n3.']);
+    assert.equal(textsOf(history).length, lines.length);
+  }
+});
+
 test('endless pre-votes do not push out the events before them [short]', () => {
   const first = eventsOf(['follow 4', 'timeout', 'pre_vote 2']);
   assert.deepEqual(extendHistory(first, [...first, ...eventsOf(['timeout', 'pre_vote 2'], 1)], first), first);

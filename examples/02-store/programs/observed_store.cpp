@@ -31,6 +31,11 @@ void ObservedStore::step(const core::Now& now, const Input& input, Ready& ready)
   }
   for (std::size_t i = first_write; i < ready.writes.size(); ++i) {
     if (ready.writes[i].lane == core::Lane::control) writing_.push_back(ready.writes[i]);
+    if (!std::holds_alternative<core::Timeout>(input)) continue;
+    // A candidate's heartbeats spread its epoch while its own vote is still on the way to the disk.
+    for (const Record& record : ready.writes[i].records) {
+      if (const auto* vote = std::get_if<Promise>(&record)) note_election(vote->epoch);
+    }
   }
   for (std::size_t i = first_message; i < ready.messages.size(); ++i) {
     on_send(ready.messages[i].message);
@@ -83,13 +88,9 @@ void ObservedStore::on_send(const Message& message) {
     if (keys_.size() > config_.max_waiting) keys_.erase(keys_.begin());
     if (!heartbeat_) leader_ = config_.self;
   }
-  const auto* stand = std::get_if<Stand>(&message);
-  if (stand != nullptr) asked_for_votes_at_ = now_;
-  if (stand != nullptr && stand->epoch > election_) {
-    election_ = stand->epoch;
-    note_reachability();
-    events_.add(wall_, "epoch " + std::to_string(election_) + "  starts an election",
-                {.kind = "election", .term = election_});
+  if (const auto* stand = std::get_if<Stand>(&message)) {
+    asked_for_votes_at_ = now_;
+    note_election(stand->epoch);
   }
   const auto* heartbeat = std::get_if<Heartbeat>(&message);
   if (heartbeat == nullptr) return;
@@ -105,6 +106,14 @@ void ObservedStore::on_send(const Message& message) {
   }
   heartbeat_ = *heartbeat;
   leader_ = heartbeat->leader;
+}
+
+void ObservedStore::note_election(Epoch epoch) {
+  if (epoch <= election_) return;
+  election_ = epoch;
+  note_reachability();
+  events_.add(wall_, "epoch " + std::to_string(epoch) + "  starts an election",
+              {.kind = "election", .term = epoch});
 }
 
 void ObservedStore::note_reachability() {

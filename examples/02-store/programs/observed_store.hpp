@@ -52,6 +52,7 @@ class ObservedStore : public AnyStore {
   void on_start(const core::Recovered<Protocol>& recovered, const Ready& ready);
   void on_receive(core::NodeId from, const Message& message);
   void on_send(const Message& message);
+  void note_election(Epoch epoch);
   void note_reachability();
   void on_durable(const Record& record);
   bool is_reachable(core::NodeId node) const;

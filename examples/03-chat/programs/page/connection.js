@@ -1,8 +1,10 @@
 // A WebSocket to the server that reconnects by itself, detects a dead connection, and finds out why it cannot connect.
+import { isTimeout } from './page/frame.js';
 
 const BACKOFF_MS = { first: 300, longest: 5000 };
 const HEARTBEAT_MS = 10000; // of silence before a heartbeat, and then for its response
-const DIAGNOSIS_TIMEOUT_MS = 5000;
+const DIAGNOSIS_TIMEOUT_MS = 3000;
+export const FROZEN = 'The connection is open, but the server may be frozen or stuck in a loop.';
 
 /** 128 random bits. */
 export function randomId() {
@@ -12,15 +14,15 @@ export function randomId() {
 /**
  * @param {string} method
  * @param {string} path relative to the page, which a proxy may serve under a prefix
- * @returns {Promise<{status?: number, detail: string}>}
+ * @returns {Promise<{status?: number, detail: string, isLate?: boolean}>}
  */
 async function probe(method, path) {
   try {
     const response = await fetch(path, { method, signal: AbortSignal.timeout(DIAGNOSIS_TIMEOUT_MS) });
     const problem = await response.json().catch(() => null);
     return { status: response.status, detail: problem?.detail ?? response.statusText };
-  } catch {
-    return { detail: 'The server is unreachable.' };
+  } catch (error) {
+    return { detail: 'The server is unreachable.', isLate: isTimeout(error) };
   }
 }
 
@@ -62,7 +64,8 @@ export class Connection {
 
   /** Reports why a server that is connected cannot serve. */
   async checkReadiness() {
-    const { status, detail } = await probe('GET', 'ready');
+    const { status, detail, isLate } = await probe('GET', 'ready');
+    if (this.isOpen && isLate) this.#events.cause(FROZEN);
     if (this.isOpen && status) this.#events.cause(status === 503 ? detail : '');
   }
 

@@ -58,7 +58,7 @@ export class Talk {
         }
       },
       received: (event) => this.#receive(event),
-      cause: (text) => page.cause(text || ([...this.rooms.values()].find(({ delay }) => delay)?.delay ?? '')),
+      cause: (text) => page.cause(text || this.#delay),
     });
   }
 
@@ -112,6 +112,10 @@ export class Talk {
     }
   }
 
+  get #delay() {
+    return [...this.rooms.values()].find(({ delay }) => delay)?.delay ?? '';
+  }
+
   // ---- Requests ---------------------------------------------------------------------------------
 
   #join(room) {
@@ -157,6 +161,7 @@ export class Talk {
     this.#page.settled(room, message, failure);
     this.#page.save();
     if (index > 0) return; // a duplicated tab has sent it
+    if (room.delay) this.checkReadiness(); // which withdraws the report of that delay
     room.delay = '';
     clearTimeout(room.timer);
     this.#sendFirst(room);
@@ -182,7 +187,8 @@ export class Talk {
         this.#page.reset(room);
         for (const message of room.pending) message.log = undefined;
       }
-      Object.assign(room, { log, last: first - 1, known: last, isJoined: true, delay: '', isBack });
+      Object.assign(room, { log, last: first - 1, known: last, isJoined: true, isBack });
+      if (room.pending.length === 0) room.delay = ''; // a new connection does not end a message's wait
       this.#page.joined(room, first);
       clearTimeout(room.timer);
       this.checkReadiness(); // a successful join does not show that the broker is back
@@ -196,8 +202,8 @@ export class Talk {
       const [first] = room.pending;
       if (first?.seen === number - 1 && first.id !== id) first.seen = number; // certainly not ours
       this.#page.message(room, message, room.isBack || number > room.known);
-      if (number > room.known) this.#page.cause(''); // the history arrives even without the broker
       this.#settle(room, id);
+      if (number > room.known) this.#page.cause(this.#delay); // the history arrives even without the broker
     },
 
     // The message itself follows, unless it is older than what this connection receives.

@@ -137,6 +137,22 @@ if (isChosen('store')) {
     await shot(page, 'mine-candidate');
   });
 
+  test("a store's election comes before anything else in its epoch", async (context) => {
+    const lab = await openLab(context);
+    const { page } = await lab.upMine('store', 'split-brain', solutions.python['split-brain'].files);
+    await banner(page, 'store-3 is leading');
+    await lab.run('./lab isolate store-3');
+    for (const text of [/store-2 became the leader/, /store-1 followed store-2/]) {
+      await page.locator('lab-events li').getByText(text).waitFor();
+    }
+    const lines = await page.locator('lab-events li').allInnerTexts();
+    const { events } = await (await page.request.get('/events')).json();
+    for (const { term } of events.filter((event) => event.term > 0)) {
+      assert.match(lines.find((line) => line.includes(`(epoch ${term})`)), /started an election/, lines.join('\n'));
+    }
+    await shot(page, 'mine-election');
+  });
+
   test("a store that the page's read crashes shows the key, and says that the page reads", async (context) => {
     const { page } = await upWithSilent(context, 'albums', 'on_get', 'True', 'raise ValueError');
     await banner(page, '3 of 3 nodes respond');
@@ -232,6 +248,21 @@ if (isChosen('chat')) {
     await send(page, 'hello');
     await banner(page, 'acknowledged your message as number 1, but has not delivered it');
     await shot(page, 'mine-undelivered');
+    await page.waitForEvent('websocket');
+    for (let probe = 0; probe < 2; probe++) await page.waitForResponse('**/ready');
+    assert.equal(await page.locator('#status').getAttribute('mood'), 'bad');
+  });
+
+  test('a frozen chat server is not shown as connected', async (context) => {
+    const lab = await openLab(context);
+    const { page } = await lab.upMine('chat', 'rooms', solutions.python.rooms.files);
+    await comeIn(page);
+    await banner(page, 'Connected. You are Ann.');
+    await lab.run('./lab pause chat-1');
+    await banner(page, 'No response from chat-1');
+    await shot(page, 'mine-frozen-chat');
+    await lab.run('./lab resume chat-1');
+    await banner(page, 'Connected. You are Ann.');
   });
 
   for (const server of ['python3 -B examples/03-chat/server.py', 'node examples/03-chat/server.ts']) {
@@ -261,6 +292,39 @@ if (isChosen('chat')) {
 }
 
 if (isChosen('consensus')) {
+  for (const [language, file, handler, mistake, error] of [
+    ['python', 'node.py', /def on_start\(.*/, '        [].pop()', /IndexError/],
+    ['typescript', 'node.ts', / onStart\(.*/, 'this.votes.push(1);', /TypeError/],
+    ['typescript', 'node.ts', / onStart\(.*/, 'this.votes.add(1;', /SyntaxError/],
+    ['c++', 'node.cpp', /::on_start\(.*/, '(void)std::vector<int>().at(1);', /out_of_range/],
+  ]) {
+    test(`./lab up prints ${error.source} and its line for a core in ${language} that cannot start`, async (context) => {
+      const { files } = solutions[language]['raft 1'];
+      const text = files[file].replace(handler, `$&\n${mistake}`);
+      const place = new RegExp(`my/raft/${file}(:|", line )${text.split('\n').indexOf(mistake) + 1}\\b`);
+      const { stderr } = await (await openLab(context)).upMine('consensus', 'raft', { ...files, [file]: text }).catch((e) => e);
+      for (const part of [error, place]) assert.match(stderr, part);
+    });
+  }
+
+  test('a page that stays open shows only the new run, in which the same node wins the same term', async (context) => {
+    const { files } = solutions.python['raft 1'];
+    const onlyNode5 = 'if self.id != 5: return self.reset_election_timer()\n        self.observe_term(1)';
+    const rigged = files['node.py'].replace('self.observe_term(self.current_term + 1)', onlyNode5);
+    const lab = await openLab(context);
+    const { page } = await lab.upMine('consensus', 'raft', { ...files, 'node.py': rigged });
+    const events = page.locator('lab-events li');
+    await events.getByText('node-5 became the leader (term 1)').waitFor();
+    const earlier = await events.first().elementHandle();
+    await lab.run(`./lab down && ./lab up consensus --mine raft -d --port consensus=${new URL(page.url()).port}`);
+    await earlier.waitForElementState('hidden');
+    await events.getByText('became the leader').waitFor();
+    const text = (await events.allInnerTexts()).join('\n');
+    assert.match(text, /node-5 started an election.*voted for node-5 \(term 1\).*node-5 became the leader/s);
+    assert.equal(text.match(/became the leader/g).length, 1, text);
+    await shot(page, 'mine-second-run');
+  });
+
   test('a Raft that ignores its leader is not called a follower', async (context) => {
     const { lab, page } = await upWithSilent(context, 'raft 1', 'on_append_entries');
     await page.locator('lab-events').getByText(/became the leader/).first().waitFor();

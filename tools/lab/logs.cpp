@@ -21,7 +21,8 @@ namespace {
 
 constexpr std::chrono::milliseconds follow_interval{200};
 
-constexpr std::size_t lines_of_a_failure = 12;
+// Enough for a whole report, because Node.js and the sanitizers print the cause before the stack.
+constexpr std::size_t lines_of_a_failure = 60;
 
 using Shown = std::function<std::string(const std::string&)>;
 using Filter = std::function<bool(const std::string&)>;
@@ -90,8 +91,10 @@ std::set<std::string> processes_of(const Paths& paths, const std::string& name) 
 std::string end_of_log(const Paths& paths, const std::string& name) {
   const std::filesystem::path file = paths.log / (name + ".log");
   std::string text = "The end of its log (" + file.string() + "):";
-  for (const std::string& line : last_lines(file, lines_of_a_failure))
-    text += "\n  | " + printable(line);
+  for (const std::string& line : last_lines(file, lines_of_a_failure)) {
+    const bool is_frame_of_node = line.contains("    at ") && line.contains("node:");
+    if (!is_frame_of_node) text += "\n  | " + printable(line);
+  }
   return text;
 }
 

@@ -38,6 +38,25 @@ async function append(code, text) {
   await code.pressSequentially(text);
 }
 
+test('a double click replaces the code once, and Reset leaves the hints open', TIMEOUT, async () => {
+  const { editor, code, press, offer, saved } = await edit('hand-out', 'typescript');
+  const twice = (button) => button.dblclick({ delay: 75 });
+  await append(code, '// first');
+  await editor.getByRole('button', { name: /^Hint 1/ }).click();
+  await twice(editor.getByRole('button', { name: 'Reset' }));
+  assert.equal(await editor.locator('.ex-hints details[open]').count(), 1);
+  await twice(offer);
+  assert.match(await saved('queue.ts'), /first$/);
+  await append(code, ' second');
+  await press('Versions');
+  await twice(editor.getByRole('button', { name: 'Restore: before Reset' }));
+  assert.match(await saved('queue.ts'), /first$/);
+  for (const ending of [/second$/, /first$/]) {
+    await twice(offer);
+    assert.match(await saved('queue.ts'), ending);
+  }
+});
+
 test('Ctrl+Z never changes a file that is not on screen [short]', TIMEOUT, async () => {
   const { page, code, press, saved, starter } = await edit('two-clocks', 'c++');
   await append(code, '// before Reset');

@@ -40,20 +40,22 @@ test('a custom protocol fails, is drawn, and then passes [short]', { timeout: 90
     await settings.fill(text);
     await settings.press('Enter');
   };
-  await use('nodes 4');
-  assert.match(await page.locator('.ex-menu').innerText(), /not used\. "nodes" is not NAME=VALUE/);
-  await use('nods=4');
-  await press(/^Check$/);
-  assert.match(await report('failed').innerText(), /could not start.*there is no option nods/s);
-  assert.doesNotMatch(await report('failed').innerText(), /What your code printed/);
-  await use('nodes=4 faults=loss,pause');
-  assert.ok(page.url().endsWith('#custom&nodes=4&faults=loss,pause'));
+  for (const [text, cause] of [['nodes 4', /OPTION=VALUE/], ['nods=4', /no option nods/], ['faults=loss:3s', /no length/]]) {
+    await use(text);
+    for (const name of [/^Check$/, 'Run in the playground']) {
+      await press(name);
+      assert.match(await report('failed').innerText(), name === 'Run in the playground' ? /could not/ : cause);
+      assert.doesNotMatch(await report('failed').innerText(), /What your code printed/);
+    }
+  }
+  await use('nodes=4 faults=loss,pause:3s');
+  assert.ok(page.url().endsWith('#custom&nodes=4&faults=loss,pause:3s'));
   await page.reload();
-  assert.equal(await settings.inputValue(), 'nodes=4 faults=loss,pause');
+  assert.equal(await settings.inputValue(), 'nodes=4 faults=loss,pause:3s');
   await press('Run in the playground');
   await page.getByRole('button', { name: /^Client 4\b/ }).first().waitFor();
   await press(/^Check$/);
-  assert.match(await report('passed').innerText(), /drawn from loss, pause\./); // only a crash repeats a ticket
+  assert.match(await report('passed').innerText(), /drawn from loss, pause:3s\./); // only a crash repeats a ticket
   await use('');
 
   await page.evaluate((text) => {

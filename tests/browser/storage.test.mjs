@@ -189,6 +189,24 @@ for (const browser of ['Chromium', 'Firefox', 'WebKit']) {
       assert.deepEqual(await editor.files(), { 'queue.py': '# newer' });
     });
 
+    test('the way back from a Reset lasts until the reader types, and more Resets keep that work', TIMEOUT, async () => {
+      const work = { 'queue.py': '# real\n# work' };
+      let editor = await edit('hand-out', 'python');
+      await editor.overwrite(work['queue.py']);
+      await editor.press('Reset');
+      for (const act of [() => editor.press('Reset'), () => editor.key('s'), () => editor.files()]) {
+        await act();
+        assert.ok((await editor.text('.ex-note[aria-live]')).endsWith(OFFER));
+      }
+      editor = await edit('hand-out', 'python');
+      assert.equal(await editor.text('.ex-note[aria-live]'), `This is the starter code. ${OFFER}`);
+      for (let reset = 0; reset < 20; reset++) await editor.paste(`${reset}`).then(() => editor.press('Reset'));
+      for (let paste = 0; paste < 9; paste++) await editor.overwrite(`// ${paste} ${'x'.repeat(300)}`);
+      assert.equal((await editor.versions()).length, 8 + 8);
+      await editor.restore('before Reset', 7);
+      assert.deepEqual(await editor.files(), work);
+    });
+
     test('an import takes the newer place, wherever it is in the book', TIMEOUT, async () => {
       const [early, late] = ['fundamentals/03-queue-pattern.html', 'consensus/04-leader-election.html'];
       const tick = async (page, index) => {
@@ -199,13 +217,18 @@ for (const browser of ['Chromium', 'Firefox', 'WebKit']) {
         return { place, file: await exported(), items: await storage() };
       };
       const [oldest, older, newest] = [await tick(late, 0), await tick(early, 0), await tick(early, 1)];
-      // An older copy of the course moves the place, and leaves the time as it was.
-      const untimed = { items: { ...newest.items, 'course-last-page': older.place } };
+      assert.equal(Object.values(newest.items).filter((value) => value.includes(newest.place)).length, 1);
+      // Stored data may have a time that names its place, and the place may have moved without it.
+      const named = (one, place) => {
+        const time = `${one.items['course-last-page-time']} ${one.place}`;
+        return { items: { ...one.items, 'course-last-page': place, 'course-last-page-time': time } };
+      };
       for (const [own, theirs, expected, message] of [
         [oldest, older, older, /now leads to "The queue pattern"/],
         [older, newest, newest, /now leads to "The queue pattern"/],
         [newest, oldest, newest, /still leads to your place in "The queue pattern"/],
-        [untimed, oldest, oldest, /now leads to "Leader election in Raft"/],
+        [named(newest, newest.place), oldest, newest, /still leads to your place/],
+        [named(newest, older.place), oldest, oldest, /now leads to "Leader election in Raft"/],
       ]) {
         await startWith(own.items);
         assert.match(await imported(theirs.file), message);

@@ -6,6 +6,7 @@ const MAX_LENGTH = 4000;
 const LISTED_WARNINGS = 5;
 const LISTED_NOTES = 3;
 const NO_LINE = "Look for a missing } or ; at the end of your file, and for a function that was renamed or removed.\n";
+const NO_BITS = "This header exists only in GCC. Include the standard headers that you use, such as <vector>.\n";
 const WARNING = /^\S+?:\d+:\d+: warning: /;
 
 /** Each error or warning, with its source lines and notes. */
@@ -29,6 +30,7 @@ function atOwnLines(diagnostic: string, files: Files): string {
 export function errorsIn(output: string, files: Files): string {
   const errors = diagnosticsIn(output).filter((text) => !WARNING.test(text));
   const shown = [...new Set(errors.map((text) => atOwnLines(text, files)))].join("").slice(0, MAX_LENGTH);
+  if (shown.includes("'bits/stdc++.h' file not found")) return shown + NO_BITS;
   const usesStd = Object.values(files).some((text) => text.match(diagnostics.uses_std_queue));
   if (!usesStd || !errors[0]?.match(diagnostics.plain_queue)) return shown;
   return `${shown.replaceAll(NO_LINE, "")}${diagnostics.plain_queue_remedy}\n`;

@@ -15,6 +15,18 @@ export function withWholeFlags(command: string): (Node | string)[] {
   return command.split(/(?<= )(--[\w-]+)/).map((part, index) => (index % 2 === 0 ? part : whole(part)));
 }
 
+/** For a click's handler. That click may move something else under the pointer, which a second one must not press. */
+export function ignoreRestOfDoubleClick(): void {
+  const ended = new AbortController();
+  const ignore = (event: MouseEvent) => {
+    if (event.detail <= 1) return ended.abort();
+    event.preventDefault();
+    event.stopPropagation();
+  };
+  addEventListener("mousedown", ignore, { capture: true, signal: ended.signal });
+  addEventListener("click", ignore, { capture: true, signal: ended.signal });
+}
+
 export function button(label: string, onclick: () => void, className = "pg-button"): HTMLButtonElement {
   return element("button", { type: "button", className, onclick }, label);
 }

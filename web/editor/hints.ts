@@ -23,6 +23,7 @@ export class Hints {
   }
 
   offer(hints: string[]): void {
+    if (hints === this.#hints) return; // after a Reset, those that were shown still apply
     this.#hints = hints;
     this.element.replaceChildren();
     this.#label();

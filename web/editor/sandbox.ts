@@ -1,18 +1,10 @@
 // <lab-exercise name="sandbox">: a menu of the workloads and their settings, above the editor of the chosen one.
 // The URL's fragment holds both, as in #broadcast&nodes=3&faults=crash,pause.
+// The settings reach the simulator as they are shown, and it rejects those that are invalid.
 import { fetchAsset } from "../engine/assets.ts";
 import { button, element } from "./dom.ts";
 import { Editor } from "./editor.ts";
 import { type Exercise, SANDBOX } from "./exercise.ts";
-
-const MAX_SETTINGS_LENGTH = 500;
-
-/** Returns what is wrong with their form. The simulator checks the names and values. */
-function defectOf(settings: string[]): string | undefined {
-  if (settings.join(" ").length > MAX_SETTINGS_LENGTH) return `They are longer than ${MAX_SETTINGS_LENGTH} characters.`;
-  const wrong = settings.find((one) => !/^\w+=[\w,.@-]+$/.test(one));
-  return wrong && `"${wrong}" is not NAME=VALUE. Put spaces only between settings.`;
-}
 
 function decoded(text: string): string {
   try {
@@ -23,7 +15,7 @@ function decoded(text: string): string {
 }
 
 function writeLink(name: string, settings: string[]): void {
-  history.replaceState(null, "", `#${[name, ...(defectOf(settings) ? [] : settings)].join("&")}`);
+  history.replaceState(null, "", `${location.pathname}#${[name, ...settings].join("&")}`);
 }
 
 /** Returns whether the fragment names a workload. */
@@ -55,16 +47,16 @@ export async function openSandbox(host: HTMLElement): Promise<void> {
     const name = menu.value;
     typed.set(name, field.value);
     if (!editors.has(name)) {
+      place.inert = true; // it still has the editor of another workload
       const exercise: Exercise = await (await fetchAsset(`exercises/${SANDBOX}${name}.json`)).json();
       const frame = element("div", {});
       editors.set(name, { title: exercise.title, frame, editor: new Editor(frame, exercise, 0) });
     }
     const shown = editors.get(menu.value); // the reader may have chosen again meanwhile
     if (!shown) return;
-    const defect = defectOf(settings());
-    field.ariaInvalid = String(defect !== undefined);
-    status.textContent = defect ? `These settings are not used. ${defect}` : shown.title;
-    shown.editor.useSettings(defect ? [] : settings());
+    if (status.textContent !== shown.title) status.textContent = shown.title; // a screen reader reads each change
+    shown.editor.useSettings(settings());
+    place.inert = false;
     if (place.firstChild !== shown.frame) place.replaceChildren(shown.frame);
   }
 
@@ -82,10 +74,8 @@ export async function openSandbox(host: HTMLElement): Promise<void> {
       `The link is ${where ?? "in the address bar"}. It has the workload and the settings, but not your code.`;
   }
 
-  field.onchange = () => {
-    writeLink(menu.value, settings());
-    refresh();
-  };
+  field.oninput = refresh;
+  field.onchange = () => writeLink(menu.value, settings());
   menu.onchange = () => {
     field.value = typed.get(menu.value) ?? "";
     writeLink(menu.value, settings());

@@ -24,8 +24,9 @@ export interface KeptAnswer extends Answer {
 
 /** The first and the last pass of a step are never evicted. tools/exercise/submissions.py reads this reason too. */
 const PASS = /^passed( step \d+)?$/;
-/** The newest version with each of these reasons is never evicted. theme/work.js writes the last one. */
+/** Of the versions with each of these reasons, the newest and the largest last. theme/work.js writes the second. */
 const LASTING = /^(before Reset|before an import)$/;
+const MAX_LASTING_PER_REASON = 8;
 const MAX_OTHER_VERSIONS = 8;
 const SAME_MOMENT_MS = 1000;
 /** Safari, whose engine the other browsers on iOS use too, deletes the storage of a site that is not visited. */
@@ -98,6 +99,12 @@ export class SavedAnswer {
     return [lasting, others.sort((a, b) => b.at - a.at)];
   }
 
+  /** The version that the last Reset kept, unless the reader has worked on the answer since. */
+  undoOfReset(): Answer | undefined {
+    const [newest] = this.#kept();
+    return newest?.reason === "before Reset" && !this.load() ? newest : undefined;
+  }
+
   /**
    * `step` is 0 if the exercise has no steps. A reader's short fix can equal our solution, so that counts as the
    * step's pass unless the reader has passed with other code.
@@ -133,12 +140,21 @@ export class SavedAnswer {
   #lastingAmong(versions: KeptAnswer[]): KeptAnswer[] {
     const lasting = [...new Set(versions.map(({ reason }) => reason))].flatMap((reason) => {
       const alike = versions.filter((one) => one.reason === reason);
-      if (!PASS.test(reason)) return LASTING.test(reason) ? [alike[0]] : [];
+      if (!PASS.test(reason)) return LASTING.test(reason) ? this.#newestAndLargest(alike) : [];
       const own = alike.filter((one) => !this.#isOurs(one));
       const [last = alike[0], ...earlier] = own;
       return earlier.every((one) => areSame(one, last)) ? [last] : [last, ...earlier.slice(-1)];
     });
     return versions.filter((one) => lasting.includes(one));
+  }
+
+  /** So no number of small edits, each followed by a Reset, displaces real work. `versions` has the newest first. */
+  #newestAndLargest(versions: KeptAnswer[]): KeptAnswer[] {
+    const linesOf = (files: Files) => Object.values(files).flatMap((text) => text.split("\n"));
+    const given = new Set(this.#steps.flatMap(({ starter }) => linesOf(starter)));
+    const ownLines = ({ files }: Answer) => linesOf(files).filter((line) => !given.has(line)).length;
+    const [newest, ...older] = versions.filter((one) => one === versions.find((other) => areSame(one, other)));
+    return [newest, ...older.sort((a, b) => ownLines(b) - ownLines(a))].slice(0, MAX_LASTING_PER_REASON);
   }
 
   #stepOf(number: number): Step {

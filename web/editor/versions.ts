@@ -2,7 +2,9 @@
 import { button, element } from "./dom.ts";
 import type { KeptAnswer } from "./storage.ts";
 
-const LASTING = "Your first and last pass of each step stay here, as does your last code before Reset or an import.";
+const LASTING =
+  "Your first and last pass of each step stay here. So does your code from before a Reset or an import: " +
+  "the latest, and the seven others with the most lines of your own.";
 const OTHERS = "Of the other versions, the newest eight are kept.";
 
 /** `names` are the files of a whole answer. */

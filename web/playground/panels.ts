@@ -78,6 +78,7 @@ export class Panels {
         if (!this.#open.delete(name)) this.#open.add(name);
         show();
         onChange();
+        if (this.isOpen(name)) body?.scrollIntoView({ block: "nearest" });
       };
       const toggle = button(LABELS[name], flip, "pg-button pg-quiet");
       show();

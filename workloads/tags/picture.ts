@@ -11,6 +11,10 @@ function ownChanges({ self, operations }: World): Map<string, string | undefined
   return changes;
 }
 
+/** The simulator writes a view's keys as identifiers, so the ID n1:1 arrives as n1_1. */
+const withIds = (adds: Record<string, string>): Record<string, string> =>
+  Object.fromEntries(Object.entries(adds).map(([id, tag]) => [id.replace(/(?<=^n\d+)_/, ":"), tag]));
+
 export const picture = pictureOf({
   names: PHONES,
   routine: "gossip",
@@ -25,7 +29,7 @@ export const picture = pictureOf({
         const ignored = [...changes.keys()].filter((tag) => changes.get(tag) === "add_ok" && !view.tags.includes(tag));
         return [
           tags("tags", [...items, ...ignored.map((tag) => missing(tag, `absent, though ${who} just added it`))]),
-          ...(view.adds ? [rows("adds", view.adds)] : []),
+          ...(view.adds ? [rows("adds", withIds(view.adds))] : []),
           ...(view.removed ? [tags("removed", view.removed)] : []),
         ];
       },

@@ -74,8 +74,8 @@ export const scenarios: Record<string, Scenario> = {
       ],
       [
         "Pat has given up, but the credit and the frame are still held.",
-        "Restart the shop",
-        [["Shop", "Restart"]],
+        "Wait 5 s, then restart the shop",
+        [5000, ["Shop", "Restart"]],
         not(isInDoubt),
       ],
     ],

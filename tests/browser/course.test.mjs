@@ -212,15 +212,16 @@ test('answering a question moves the place, but playing a shared run does not', 
   const answered = await place();
   assert.equal(answered.split('#')[1], await page.locator('#self-check ~ h3').first().getAttribute('id'));
 
-  const shared = readFileSync('web/tests/released/links-7242259.txt', 'utf8').match(/.*#play=sleeping-worker&.*/)[0];
-  await page.goto(site.root + shared);
-  const frame = page.locator('lab-playground[name=sleeping-worker] .pg-frame:not([aria-busy])');
+  const chapter = 'transactions/02-two-phase-commit.html';
+  const links = readFileSync('web/playground/tests/released-lesson-links.txt', 'utf8');
+  await page.goto(site.root + chapter + links.match(/#play=unsaved-vote&.*/)[0]);
+  const frame = page.locator('lab-playground[name=unsaved-vote] .pg-frame:not([aria-busy])');
   const play = () => frame.getByRole('button', { name: /^Play/ }).first().click({ timeout: 0 });
   await play();
   assert.equal(await place(), answered);
   await frame.getByRole('button', { name: 'Start over' }).click();
   await play();
-  assert.equal((await place()).split('#')[0], shared.split('#')[0]);
+  assert.equal((await place()).split('#')[0], chapter);
 });
 
 test('changing a setting in the menu bar keeps the passage in view', async (context) => {

@@ -137,7 +137,7 @@ if (isChosen('store')) {
     await shot(page, 'mine-candidate');
   });
 
-  test("a store's election comes before anything else in its epoch", async (context) => {
+  test("a store's node follows another only after that node's election", async (context) => {
     const lab = await openLab(context);
     const { page } = await lab.upMine('store', 'split-brain', solutions.python['split-brain'].files);
     await banner(page, 'store-3 is leading');
@@ -145,11 +145,8 @@ if (isChosen('store')) {
     for (const text of [/store-2 became the leader/, /store-1 followed store-2/]) {
       await page.locator('lab-events li').getByText(text).waitFor();
     }
-    const lines = await page.locator('lab-events li').allInnerTexts();
-    const { events } = await (await page.request.get('/events')).json();
-    for (const { term } of events.filter((event) => event.term > 0)) {
-      assert.match(lines.find((line) => line.includes(`(epoch ${term})`)), /started an election/, lines.join('\n'));
-    }
+    const text = await page.locator('lab-events ol').innerText();
+    assert.match(text.split('store-1 followed store-2')[0], /store-2 started an election.*store-2 became the leader/s);
     await shot(page, 'mine-election');
   });
 
@@ -296,23 +293,22 @@ if (isChosen('consensus')) {
     ['python', 'node.py', /def on_start\(.*/, '        [].pop()', /IndexError/],
     ['typescript', 'node.ts', / onStart\(.*/, 'this.votes.push(1);', /TypeError/],
     ['typescript', 'node.ts', / onStart\(.*/, 'this.votes.add(1;', /SyntaxError/],
-    ['c++', 'node.cpp', /::on_start\(.*/, '(void)std::vector<int>().at(1);', /out_of_range/],
+    ['c++', 'node.cpp', /void on_start\(.*/, '(void)std::vector<int>().at(1);', /out_of_range/],
   ]) {
-    test(`./lab up prints ${error.source} and its line for a core in ${language} that cannot start`, async (context) => {
+    test(`a core in ${language} that cannot start shows its ${error.source} and its line`, async (context) => {
       const { files } = solutions[language]['raft 1'];
       const text = files[file].replace(handler, `$&\n${mistake}`);
       const place = new RegExp(`my/raft/${file}(:|", line )${text.split('\n').indexOf(mistake) + 1}\\b`);
-      const { stderr } = await (await openLab(context)).upMine('consensus', 'raft', { ...files, [file]: text }).catch((e) => e);
+      const lab = await openLab(context);
+      const { stderr } = await lab.upMine('consensus', 'raft', { ...files, [file]: text }).catch((failure) => failure);
       for (const part of [error, place]) assert.match(stderr, part);
     });
   }
 
   test('a page that stays open shows only the new run, in which the same node wins the same term', async (context) => {
-    const { files } = solutions.python['raft 1'];
-    const onlyNode5 = 'if self.id != 5: return self.reset_election_timer()\n        self.observe_term(1)';
-    const rigged = files['node.py'].replace('self.observe_term(self.current_term + 1)', onlyNode5);
-    const lab = await openLab(context);
-    const { page } = await lab.upMine('consensus', 'raft', { ...files, 'node.py': rigged });
+    // Only node 5 starts elections, and always for term 1.
+    const rigging = 'return self.reset_election_timer()\n        self.current_term = 0';
+    const { lab, page } = await upWithSilent(context, 'raft 1', 'start_election', 'self.id != 5', rigging);
     const events = page.locator('lab-events li');
     await events.getByText('node-5 became the leader (term 1)').waitFor();
     const earlier = await events.first().elementHandle();

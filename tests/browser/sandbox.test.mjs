@@ -40,7 +40,8 @@ test('a custom protocol fails, is drawn, and then passes [short]', { timeout: 90
     await settings.fill(text);
     await settings.press('Enter');
   };
-  for (const [text, cause] of [['nodes 4', /OPTION=VALUE/], ['nods=4', /no option nods/], ['faults=loss:3s', /no length/]]) {
+  const invalid = { 'nodes 4': /OPTION=VALUE/, 'nods=4': /no option nods/, 'faults=loss:3s': /no length/ };
+  for (const [text, cause] of Object.entries(invalid)) {
     await use(text);
     for (const name of [/^Check$/, 'Run in the playground']) {
       await press(name);

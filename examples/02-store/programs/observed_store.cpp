@@ -96,16 +96,29 @@ void ObservedStore::on_send(const Message& message) {
   if (heartbeat == nullptr) return;
   note_reachability();
   if (heartbeat->leader != leader() && heartbeat->leader != core::NodeId{}) {
-    const std::string follows = "follows node " + std::to_string(heartbeat->leader.value);
-    const std::string line = "epoch " + std::to_string(heartbeat->epoch) + "  " +
-                             (heartbeat->leader == config_.self ? "leads" : follows);
-    net::log_info(line);
-    page::EventFacts facts{.kind = "follow", .peer = heartbeat->leader, .term = heartbeat->epoch};
-    if (heartbeat->leader == config_.self) facts = {.kind = "leader", .term = heartbeat->epoch};
-    events_.add(wall_, line, facts);
+    net::log_info(leadership_line(*heartbeat));
   }
+  note_leader(*heartbeat);
   heartbeat_ = *heartbeat;
   leader_ = heartbeat->leader;
+}
+
+std::string ObservedStore::leadership_line(const Heartbeat& own) const {
+  const std::string follows = "follows node " + std::to_string(own.leader.value);
+  return "epoch " + std::to_string(own.epoch) + "  " +
+         (own.leader == config_.self ? "leads" : follows);
+}
+
+/// A stage names the node that it expects to lead, even before that node's election. The event
+/// waits until that node no longer denies leading, or it would precede its cause.
+void ObservedStore::note_leader(const Heartbeat& own) {
+  if (own.leader == noted_leader_) return;
+  if (own.leader != config_.self && denies_leading(own.leader)) return;
+  noted_leader_ = own.leader;
+  if (own.leader == core::NodeId{}) return;
+  page::EventFacts facts{.kind = "follow", .peer = own.leader, .term = own.epoch};
+  if (own.leader == config_.self) facts = {.kind = "leader", .term = own.epoch};
+  events_.add(wall_, leadership_line(own), facts);
 }
 
 void ObservedStore::note_election(Epoch epoch) {

@@ -52,6 +52,8 @@ class ObservedStore : public AnyStore {
   void on_start(const core::Recovered<Protocol>& recovered, const Ready& ready);
   void on_receive(core::NodeId from, const Message& message);
   void on_send(const Message& message);
+  std::string leadership_line(const Heartbeat& own) const;
+  void note_leader(const Heartbeat& own);
   void note_election(Epoch epoch);
   void note_reachability();
   void on_durable(const Record& record);
@@ -65,6 +67,7 @@ class ObservedStore : public AnyStore {
   std::optional<core::Instant> asked_for_votes_at_;
   std::optional<Heartbeat> heartbeat_;  // the last that this node sent
   core::NodeId leader_;                 // 0: none, or unknown
+  core::NodeId noted_leader_;           // as of the last event
   CatchUpProgress catch_up_;
   std::deque<core::Write<Protocol>> writing_;
   std::map<std::string, Entry> copies_;

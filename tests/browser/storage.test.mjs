@@ -340,6 +340,16 @@ for (const browser of ['Chromium', 'Firefox', 'WebKit']) {
     });
 
     for (const kind of ['storage', 'export']) {
+      test(`the ${kind} of 0.11.0 opens with its answer, version and place`, TIMEOUT, async () => {
+        const content = released(kind, '472160c');
+        await (kind === 'export' ? imported(content) : startWith(JSON.parse(content)));
+        assert.match(await tab.run(() => document.querySelector('.start a').href), /message-passing.html#exercise-2/);
+        const editor = await edit('hand-out', 'typescript');
+        assert.deepEqual(await editor.files(), { 'queue.ts': '// current' });
+        await editor.restore('before Reset');
+        assert.deepEqual(await editor.files(), { 'queue.ts': '// before Reset' });
+      });
+
       test(`the ${kind} of 0.10.0 opens with its answers, versions and place`, TIMEOUT, async () => {
         const content = released(kind, 'bc5e891');
         await (kind === 'export' ? imported(content) : startWith(JSON.parse(content)));

@@ -77,12 +77,13 @@
   }
 
   /**
-   * After a single jump upward, mdBook leaves its menu bar in mid-screen until the next scroll event.
+   * After a single jump upward, mdBook leaves its menu bar in mid-screen until the next scroll event. An open
+   * sidebar hides that until it closes.
    * @param {Event} event
    */
   function keepMenuBarAtTop({ isTrusted }) {
-    const top = document.getElementById('mdbook-menu-bar')?.getBoundingClientRect().top ?? 0;
-    if (isTrusted && top > 0) document.dispatchEvent(new Event('scroll'));
+    const top = Number.parseFloat(document.getElementById('mdbook-menu-bar')?.style.top ?? '');
+    if (isTrusted && top > scrollY) document.dispatchEvent(new Event('scroll'));
   }
 
   /**

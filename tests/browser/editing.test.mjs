@@ -38,6 +38,13 @@ async function append(code, text) {
   await code.pressSequentially(text);
 }
 
+test('the menu bar stays at the top when the sidebar makes room for the code', TIMEOUT, async () => {
+  const { page, press } = await edit('hand-out', 'typescript');
+  await press('Versions');
+  await page.evaluate(() => new Promise(requestAnimationFrame));
+  assert.ok((await page.locator('#mdbook-menu-bar').boundingBox()).y <= 0);
+});
+
 test('a double click replaces the code once, and Reset leaves the hints open', TIMEOUT, async () => {
   const { editor, code, press, offer, saved } = await edit('hand-out', 'typescript');
   const twice = (button) => button.dblclick({ delay: 75 });

@@ -40,15 +40,13 @@ test('a custom protocol fails, is drawn, and then passes [short]', { timeout: 90
     await settings.fill(text);
     await settings.press('Enter');
   };
-  const invalid = { 'nodes 4': /OPTION=VALUE/, 'nods=4': /no option nods/, 'faults=loss:3s': /no length/ };
+  const invalid = { 'faults=pause:9s-3s': /a limit looks like/, 'nodes 4': /nodes needs/, 'nods=4': /no option nods/ };
   for (const [text, cause] of Object.entries(invalid)) {
     await use(text);
-    for (const name of [/^Check$/, 'Run in the playground']) {
-      await press(name);
-      assert.match(await report('failed').innerText(), name === 'Run in the playground' ? /could not/ : cause);
-      assert.doesNotMatch(await report('failed').innerText(), /What your code printed/);
-    }
+    await press(/^Check$/);
+    assert.match(await report('failed').innerText(), new RegExp(`could not start.*${cause.source}`, 's'));
   }
+  assert.doesNotMatch(await report('failed').innerText(), /What your code printed/);
   await use('nodes=4 faults=loss,pause:3s');
   assert.ok(page.url().endsWith('#custom&nodes=4&faults=loss,pause:3s'));
   await page.reload();

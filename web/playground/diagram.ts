@@ -77,7 +77,14 @@ export class Diagram {
     setAttribute(this.#svg, "width", String(this.#width));
     setAttribute(this.#svg, "height", String((this.#isReplay ? yOf(this.#axis, Infinity) : y) + MARGIN_PX / 2));
     this.element.scrollTop = Math.max(Math.min(scrollTop, y - MARGIN_PX), y + MARGIN_PX - clientHeight);
+    const { culprit } = this.#recording;
+    if (culprit?.flight && now === culprit.at) this.#revealLane(culprit.flight.from);
     this.#render();
+  }
+
+  #revealLane(actor: Actor): void {
+    const { scrollLeft, clientWidth } = this.element;
+    this.element.scrollLeft = Math.max(scrollLeft, this.#x(actor) + MIN_LANE_PX - clientWidth);
   }
 
   #x(actor: Actor): number {

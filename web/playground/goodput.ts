@@ -6,6 +6,8 @@ import type { Recording } from "./recording.ts";
 import { ratesOf, SECOND } from "./systems/load.ts";
 
 const HEIGHT = 130;
+/** Above every rate of the surge, so that the charts of its versions can be compared. */
+const MIN_TOP_RATE = 30;
 const LEGEND = { served: "served (goodput)", requests: "requests", jobs: "jobs sent, with retries" };
 
 type Shape = [tag: "line" | "rect" | "text", attributes: Record<string, string | number>, text?: string];
@@ -32,7 +34,7 @@ export class GoodputChart {
 
   draw({ run, end, outages }: Recording, now: number): void {
     const rates = ratesOf(run);
-    const top = 10 * Math.ceil(Math.max(20, ...rates.flatMap(Object.values)) / 10);
+    const top = 10 * Math.ceil(Math.max(MIN_TOP_RATE, ...rates.flatMap(Object.values)) / 10);
     const x = (at: number) => percent(at / end);
     const y = (rate: number) => HEIGHT * (1 - rate / top);
     const level = (style: string, rate: number, from: number, to: number): Shape => [

@@ -154,7 +154,7 @@ export class Session {
     const done = this.#pending
       .then(() => this.#notify(""))
       .then(work)
-      .catch((error) => this.#notify(`${failure} ${messageOf(error)}`));
+      .catch((error) => this.#notify(`${failure} ${messageOf(error).replace(/ Example: .*/s, "")}`));
     this.#pending = done;
     done.then(() => {
       if (this.#pending !== done) return;

@@ -44,7 +44,8 @@ export const queueExperiments: Record<string, Scenario> = {
         "Restart the broker", [["Broker", "Restart"]], done(10)],
     ],
     lesson:
-      "All ten thumbnails are made. The broker keeps each photo on disk until a worker confirms that it is finished.",
+      "All ten thumbnails are made. The broker keeps each photo on disk until a worker confirms that it is finished. " +
+      "A worker that misses the reply in a crash sends its ack again, and the broker rejects that duplicate.",
   },
 
   "sleeping-worker": {

@@ -189,7 +189,7 @@ for (const browser of ['Chromium', 'Firefox', 'WebKit']) {
       assert.deepEqual(await editor.files(), { 'queue.py': '# newer' });
     });
 
-    test('the way back from a Reset lasts until the reader types, and more Resets keep that work', TIMEOUT, async () => {
+    test('the way back from a Reset lasts until typing, and more Resets keep that work', TIMEOUT, async () => {
       const work = { 'queue.py': '# real\n# work' };
       let editor = await edit('hand-out', 'python');
       await editor.overwrite(work['queue.py']);

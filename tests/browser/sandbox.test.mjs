@@ -40,20 +40,21 @@ test('a custom protocol fails, is drawn, and then passes [short]', { timeout: 90
     await settings.fill(text);
     await settings.press('Enter');
   };
-  await use('nodes 4');
-  assert.match(await page.locator('.ex-menu').innerText(), /not used\. "nodes" is not NAME=VALUE/);
-  await use('nods=4');
-  await press(/^Check$/);
-  assert.match(await report('failed').innerText(), /could not start.*there is no option nods/s);
+  const invalid = { 'faults=pause:9s-3s': /a limit looks like/, 'nodes 4': /nodes needs/, 'nods=4': /no option nods/ };
+  for (const [text, cause] of Object.entries(invalid)) {
+    await use(text);
+    await press(/^Check$/);
+    assert.match(await report('failed').innerText(), new RegExp(`could not start.*${cause.source}`, 's'));
+  }
   assert.doesNotMatch(await report('failed').innerText(), /What your code printed/);
-  await use('nodes=4 faults=loss,pause');
-  assert.ok(page.url().endsWith('#custom&nodes=4&faults=loss,pause'));
+  await use('nodes=4 faults=loss,pause:3s');
+  assert.ok(page.url().endsWith('#custom&nodes=4&faults=loss,pause:3s'));
   await page.reload();
-  assert.equal(await settings.inputValue(), 'nodes=4 faults=loss,pause');
+  assert.equal(await settings.inputValue(), 'nodes=4 faults=loss,pause:3s');
   await press('Run in the playground');
   await page.getByRole('button', { name: /^Client 4\b/ }).first().waitFor();
   await press(/^Check$/);
-  assert.match(await report('passed').innerText(), /drawn from loss, pause\./); // only a crash repeats a ticket
+  assert.match(await report('passed').innerText(), /drawn from loss, pause:3s\./); // only a crash repeats a ticket
   await use('');
 
   await page.evaluate((text) => {

@@ -31,6 +31,11 @@ void ObservedStore::step(const core::Now& now, const Input& input, Ready& ready)
   }
   for (std::size_t i = first_write; i < ready.writes.size(); ++i) {
     if (ready.writes[i].lane == core::Lane::control) writing_.push_back(ready.writes[i]);
+    if (!std::holds_alternative<core::Timeout>(input)) continue;
+    // A candidate's heartbeats spread its epoch while its own vote is still on the way to the disk.
+    for (const Record& record : ready.writes[i].records) {
+      if (const auto* vote = std::get_if<Promise>(&record)) note_election(vote->epoch);
+    }
   }
   for (std::size_t i = first_message; i < ready.messages.size(); ++i) {
     on_send(ready.messages[i].message);
@@ -83,28 +88,45 @@ void ObservedStore::on_send(const Message& message) {
     if (keys_.size() > config_.max_waiting) keys_.erase(keys_.begin());
     if (!heartbeat_) leader_ = config_.self;
   }
-  const auto* stand = std::get_if<Stand>(&message);
-  if (stand != nullptr) asked_for_votes_at_ = now_;
-  if (stand != nullptr && stand->epoch > election_) {
-    election_ = stand->epoch;
-    note_reachability();
-    events_.add(wall_, "epoch " + std::to_string(election_) + "  starts an election",
-                {.kind = "election", .term = election_});
+  if (const auto* stand = std::get_if<Stand>(&message)) {
+    asked_for_votes_at_ = now_;
+    note_election(stand->epoch);
   }
   const auto* heartbeat = std::get_if<Heartbeat>(&message);
   if (heartbeat == nullptr) return;
   note_reachability();
   if (heartbeat->leader != leader() && heartbeat->leader != core::NodeId{}) {
-    const std::string follows = "follows node " + std::to_string(heartbeat->leader.value);
-    const std::string line = "epoch " + std::to_string(heartbeat->epoch) + "  " +
-                             (heartbeat->leader == config_.self ? "leads" : follows);
-    net::log_info(line);
-    page::EventFacts facts{.kind = "follow", .peer = heartbeat->leader, .term = heartbeat->epoch};
-    if (heartbeat->leader == config_.self) facts = {.kind = "leader", .term = heartbeat->epoch};
-    events_.add(wall_, line, facts);
+    net::log_info(leadership_line(*heartbeat));
   }
+  note_leader(*heartbeat);
   heartbeat_ = *heartbeat;
   leader_ = heartbeat->leader;
+}
+
+std::string ObservedStore::leadership_line(const Heartbeat& own) const {
+  const std::string follows = "follows node " + std::to_string(own.leader.value);
+  return "epoch " + std::to_string(own.epoch) + "  " +
+         (own.leader == config_.self ? "leads" : follows);
+}
+
+/// A stage names the node that it expects to lead, even before that node's election. The event
+/// waits until that node no longer denies leading, or it would precede its cause.
+void ObservedStore::note_leader(const Heartbeat& own) {
+  if (own.leader == noted_leader_) return;
+  if (own.leader != config_.self && denies_leading(own.leader)) return;
+  noted_leader_ = own.leader;
+  if (own.leader == core::NodeId{}) return;
+  page::EventFacts facts{.kind = "follow", .peer = own.leader, .term = own.epoch};
+  if (own.leader == config_.self) facts = {.kind = "leader", .term = own.epoch};
+  events_.add(wall_, leadership_line(own), facts);
+}
+
+void ObservedStore::note_election(Epoch epoch) {
+  if (epoch <= election_) return;
+  election_ = epoch;
+  note_reachability();
+  events_.add(wall_, "epoch " + std::to_string(epoch) + "  starts an election",
+              {.kind = "election", .term = epoch});
 }
 
 void ObservedStore::note_reachability() {

@@ -35,6 +35,7 @@ CREATE = "INSERT INTO offsets VALUES (%s, %s, %s) ON CONFLICT DO NOTHING"
 LOAD = "SELECT next_offset FROM offsets WHERE topic = %s AND partition = %s"
 PHOTO = re.compile(r"[^\0\ufffd]{1,500}")  # valid text that PostgreSQL can store and index
 REQUIRED_SETTINGS = {"cleanup.policy": "delete", "unclean.leader.election.enable": "false"}
+UNREACHABLE = (KafkaError._TIMED_OUT, KafkaError._TRANSPORT)
 
 
 @dataclass
@@ -65,14 +66,19 @@ def add(batches: dict[int, Batch], record: Message) -> None:
 
 def check_settings(kafka_servers: str, topic: str) -> None:
     admin = AdminClient({"bootstrap.servers": kafka_servers})
-    [reply] = admin.describe_configs([ConfigResource("topic", topic)], request_timeout=5).values()
-    try:
-        settings = reply.result()
-    except KafkaException as error:  # for example, we may lack the right to read them
-        logging.warning("the settings of %s are unchecked: %s", topic, error)
-        return
+    while True:
+        [reply] = admin.describe_configs([ConfigResource("topic", topic)], request_timeout=5).values()
+        try:
+            settings = reply.result()
+            break
+        except KafkaException as error:
+            if error.args[0].code() not in UNREACHABLE:
+                raise ValueError(f"nothing was counted, because the settings of {topic} can't be read. The topic "
+                                 f"must exist, and this user needs the right DescribeConfigs: {error}") from None
+            logging.warning("waiting for Kafka, because the settings of %s are unchecked: %s", topic, error)
+            time.sleep(1)
     for name, required in REQUIRED_SETTINGS.items():
-        if name in settings and settings[name].value != required:
+        if name not in settings or settings[name].value != required:
             raise ValueError(f"nothing was counted, because {topic} needs {name}={required}")
 
 

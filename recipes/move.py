@@ -47,9 +47,6 @@ SERVER = "SELECT extract(epoch FROM pg_postmaster_start_time())"
 DEFAULT_TIMEOUT = "SELECT reset_val::int FROM pg_settings WHERE name = 'statement_timeout'"
 OTHER_MOVE = """SELECT true FROM pg_replication_slots
                 WHERE slot_name = 'move' AND (database <> current_database() OR active AND %s)"""
-VIEWS = """SELECT string_agg(DISTINCT ev_class::regclass::text, ', ') FROM pg_rewrite JOIN pg_depend
-           ON (classid, objid) = ('pg_rewrite'::regclass, oid)
-           WHERE refobjid IN (TABLE move.tables) AND ev_class <> 'move.tables'::regclass"""
 LONG_TRANSACTION = """SELECT pid FROM pg_locks JOIN pg_stat_activity USING (pid)
                       WHERE relation IN (TABLE move.tables) AND datname = current_database()
                         AND backend_type = 'client backend' AND now() - xact_start > '1s'"""
@@ -202,8 +199,6 @@ def start(source_url: str, target_url: str) -> None:
         subscribe = sql.SQL("CREATE SUBSCRIPTION move CONNECTION {} PUBLICATION move {}")
         target.execute(subscribe.format(source_url, sql.SQL(options)))
         logging.info("The copy has begun. Run status until every table is copied, and then switch.")
-        if views := ask(source, VIEWS):
-            logging.warning("These views may return old rows after the switch: %s", views)
 
 
 # ANCHOR: switch

@@ -79,8 +79,25 @@ FROM move.roles, move.tables, LATERAL (
 ) AS inherited (other)
 WHERE other NOT IN (TABLE move.roles) AND has_any_column_privilege(other, name, 'SELECT');
 
+-- A view reads its tables with its owner's rights, unless it has security_invoker.
+-- A materialized view keeps its own copy. Any view on top of those returns old rows too.
+CREATE VIEW move.unsupported_views AS
+WITH RECURSIVE reached (relation, bypasses) AS (
+  SELECT name::oid, false FROM move.tables
+  UNION SELECT v.oid, bypasses OR relkind = 'm' OR relation IN (TABLE move.tables)
+    AND pg_get_userbyid(relowner) NOT IN (TABLE move.roles)
+    AND NOT EXISTS (SELECT FROM pg_options_to_table(reloptions)
+                    WHERE CASE option_name WHEN 'security_invoker' THEN option_value::boolean END)
+  FROM reached JOIN pg_depend ON (refclassid, refobjid) = ('pg_class'::regclass, relation)
+  JOIN pg_rewrite AS r ON (classid, objid) = ('pg_rewrite'::regclass, r.oid) AND ev_type = '1'
+  JOIN pg_class AS v ON v.oid = ev_class AND v.oid <> 'move.tables'::regclass)
+SELECT format('%s could read old rows through the view %s: revoke its SELECT, or set '
+              'security_invoker on the view that reads the table', role, relation::regclass)
+FROM move.roles, reached WHERE bypasses AND has_any_column_privilege(role, relation, 'SELECT');
+
 CREATE FUNCTION move.obstacles() RETURNS SETOF text LANGUAGE sql AS $$
   TABLE move.unsupported_grants
+  UNION TABLE move.unsupported_views
   UNION SELECT name || ' has no primary key, or a deferrable one' FROM move.tables
   WHERE NOT EXISTS (SELECT FROM pg_index WHERE indrelid = name AND indisprimary AND indimmediate)
   UNION SELECT name || ' has no replica identity' FROM move.tables JOIN pg_class ON oid = name

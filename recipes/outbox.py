@@ -18,6 +18,7 @@ RETRY_S = 5  # an entry that isn't acknowledged by then is sent again
 KEYS_PER_ROUND = 500  # in each topic
 MAX_IN_FLIGHT = 500  # for each topic, or a backlog would time out in the client's queue
 REQUIRED_SETTINGS = {"cleanup.policy": "delete", "unclean.leader.election.enable": "false"}
+UNREACHABLE = (KafkaError._TIMED_OUT, KafkaError._TRANSPORT)
 
 
 # ANCHOR: add
@@ -65,7 +66,7 @@ def is_supported(admin: AdminClient, topic: str) -> bool:
     [reply] = admin.describe_configs([ConfigResource("topic", topic)], request_timeout=RETRY_S).values()
     settings = reply.result()
     for name, required in REQUIRED_SETTINGS.items():
-        if name in settings and settings[name].value != required:
+        if name not in settings or settings[name].value != required:
             logging.error("%s needs %s=%s. Its events wait until you set that and restart the relay",
                           topic, name, required)
             return False
@@ -88,17 +89,19 @@ def relay(postgres_url: str, kafka_servers: str) -> None:
     in_flight: Counter[str] = Counter()
     acknowledged: list[int] = []
     bookmarks: dict[str, str] = {}  # the key at which each topic's next round starts
-    unchecked_until: dict[str, float] = {}  # for topics whose settings Kafka did not reveal
+    next_check: dict[str, float] = {}  # for topics whose settings could not be read
 
     def may_send(topic: str) -> bool:
         try:
-            return time.monotonic() < unchecked_until.get(topic, 0) or is_supported(admin, topic)
+            return time.monotonic() >= next_check.get(topic, 0) and is_supported(admin, topic)
         except KafkaException as error:
-            logging.warning("the settings of %s are unchecked: %s", topic, error)
-            if error.args[0].code() in (KafkaError._TIMED_OUT, KafkaError._TRANSPORT):
-                return False  # Kafka is down, so the next round asks again
-            unchecked_until[topic] = time.monotonic() + RETRY_S  # we may lack the right to read them
-            return True
+            if error.args[0].code() in UNREACHABLE:
+                logging.warning("waiting for Kafka, because the settings of %s are unchecked: %s", topic, error)
+            else:
+                logging.error("the events of %s wait, because its settings can't be read. The topic must exist, "
+                              "and this user needs the right DescribeConfigs: %s", topic, error)
+            next_check[topic] = time.monotonic() + RETRY_S
+            return False
 
     def on_delivery(entry: int, topic: str, error: KafkaError | None, _: Message) -> None:
         in_flight[topic] -= 1

@@ -111,6 +111,18 @@ class Outbox(Attacked, unittest.TestCase):
         trial.eventually(lambda: "needs cleanup.policy=" in trial.log.read_text(), "the topic was not checked again")
         self.assertEqual(shop.db.sql("SELECT count(*) FROM outbox WHERE due <= now()"), [(1,)])
 
+    def test_the_events_of_a_missing_topic_wait_until_it_can_be_checked(self):
+        trial = self.new_trial()
+        shop = Shop(trial)
+        shop.add("pat", 1, topic="created-later")
+        shop.add("ann", 1)
+        shop.relay()
+        shop.expect_events({"ann": 1})
+        self.assertRegex(trial.log.read_text(), "the events of created-later wait.*must exist.*DescribeConfigs")
+        self.assertEqual(shop.db.sql("SELECT due <= now() FROM outbox WHERE key = 'pat'"), [(True,)])
+        shop.kafka.create_topic("created-later", 1)
+        shop.wait_until_empty()
+
 
 class Consumer(Attacked, unittest.TestCase):
     recipe, obvious_failure = "consumer", ("crashes", "but the total")
@@ -125,6 +137,23 @@ class Consumer(Attacked, unittest.TestCase):
             trial.eventually(trial.errors, "the consumer did not refuse")
             self.assertIn(f"needs {setting}=", trial.errors()[0])
             self.assertEqual(club.db.sql("SELECT FROM offsets"), [])
+
+    def test_it_waits_for_kafka_and_then_checks_the_topic(self):
+        trial = self.new_trial()
+        club = Club(trial)
+        club.kafka.configure(club.topic, "cleanup.policy", "compact")
+        club.view("owl")
+        with club.kafka.paused():
+            club.consumer("first")
+            trial.eventually(lambda: "waiting for Kafka" in trial.log.read_text(), "the first check did not fail")
+        trial.eventually(trial.errors, "the consumer did not refuse")
+        self.assertIn("needs cleanup.policy=", trial.errors()[0])
+        self.assertEqual(club.db.sql("SELECT FROM offsets"), [])
+
+    def test_a_missing_topic_is_named(self):
+        consume = runpy.run_path(str(RECIPES / "consumer.py"))["consume"]
+        with self.assertRaisesRegex(ValueError, "settings of no-such-topic can't be read.*exist.*DescribeConfigs"):
+            consume(servers.postgres.url("postgres"), servers.kafka.address, "no-such-topic")
 
 
 class Move(Attacked, unittest.TestCase):
@@ -222,9 +251,13 @@ class Move(Attacked, unittest.TestCase):
         if site.new.server.version >= "PostgreSQL 16":
             assert_refused("FORCE ROW LEVEL SECURITY")
             site.new.sql("ALTER ROLE owner BYPASSRLS")
+        site.old.sql("GRANT SELECT (caption) ON short_captions TO public")
+        assert_refused("web could read old rows through the view short_captions")
+        site.old.sql("ALTER VIEW short_captions SET (security_invoker = true)")
         site.start()
-        self.assertIn("after the switch: short_captions", self.trial.log.read_text())
         self.step(site, "switch")
+        with self.assertRaisesRegex(Exception, "permission denied"):
+            site.old.connect(site.old.web_url).execute("SELECT caption FROM short_captions")
 
 
 def run(*arguments):

@@ -19,7 +19,8 @@ CREATE TABLE photos (id bigint PRIMARY KEY, thumbnail bytea DEFAULT 'owl', expos
                      shown tstzrange DEFAULT '[2020-01-02,)');
 CREATE TABLE captions (id bigserial PRIMARY KEY, photo bigint REFERENCES photos ON DELETE CASCADE, caption text);
 CREATE VIEW short_captions AS SELECT * FROM captions WHERE length(caption) < 80;
-GRANT ALL ON photos, captions, captions_id_seq, short_captions TO web;
+GRANT ALL ON photos, captions, captions_id_seq TO web;
+GRANT INSERT ON short_captions TO web;
 CREATE FUNCTION gate_ddl() RETURNS event_trigger LANGUAGE plpgsql AS $$ BEGIN PERFORM public.gate(); END $$;
 """
 ROWS = "INSERT INTO photos VALUES (1); INSERT INTO captions (caption) SELECT n FROM generate_series(1, 1000) AS n"
@@ -380,6 +381,15 @@ def unusual_grants(trial: Trial) -> None:
             db.sql(change)
             expect(not site.tries("start", *site.forward), f"the move started despite {problem}")
             db.sql(f"REVOKE SELECT ON photos FROM web, public, {trial.name}; GRANT SELECT ON photos TO web")
+    for problem, view in {
+        "a view": "VIEW shown AS TABLE captions",
+        "a view of a view": "VIEW shown AS TABLE short_captions",
+        "a materialized view": "MATERIALIZED VIEW shown AS TABLE own_rights",
+    }.items():
+        site.old.sql("CREATE OR REPLACE VIEW own_rights WITH (security_invoker = on) AS TABLE captions;"
+                     f"CREATE {view}; GRANT SELECT ON own_rights, shown TO web")
+        expect(not site.tries("start", *site.forward), f"the move started despite {problem} that web can read")
+        site.old.sql(f"DROP {view.partition(' AS ')[0]}")
     site.start()
     site.old.sql(columns)
     site.tries("switch", *site.forward)

@@ -68,6 +68,17 @@ class Shop:
         self.trial.eventually(lambda: not self.db.sql("SELECT FROM outbox ORDER BY id DESC LIMIT 1"),
                               "the outbox was not emptied")
 
+    def lose_topic(self) -> str:
+        """Returns a topic that is deleted after the running relay has had time to check it, so its events hang."""
+        topic = f"missing-{self.topic}"
+        self.kafka.create_topic(topic, 1)
+        self.db.sql("INSERT INTO outbox (topic, key, event, due) VALUES (%s, 'later', '', now() + '1 hour')", topic)
+        for number in (1, 2):  # a whole round lies between these
+            self.add("before", number)
+            self.expect_events({"before": number})
+        self.kafka.delete_topic(topic)
+        return topic
+
     def rows_read(self, relay: Worker) -> int:
         """From the table and its indexes. Ends the relay, which makes its session report them."""
         relay.kill()
@@ -195,13 +206,14 @@ def stuck_events(trial: Trial) -> None:
           IF NEW.topic ^@ 'missing' THEN NEW.due = least(NEW.due, clock_timestamp()); END IF; RETURN NEW;
         END $$;
         CREATE TRIGGER due_now BEFORE UPDATE ON outbox FOR EACH ROW EXECUTE FUNCTION due_now()""")
+    shop.relay()
+    missing = shop.lose_topic()
     shop.db.sql("INSERT INTO outbox (topic, key, event, due) SELECT %s, 'claimed' || n, 'claimed' || n || ' 1', "
                 "now() + '1 hour' FROM generate_series(1, 600) AS n", shop.topic)
     for n in range(150):
-        shop.add(f"stuck{n}", 1, topic="missing" if n < 7 else "missing" * 100)
+        shop.add(f"stuck{n}", 1, topic=missing if n < 7 else "missing" * 100)
     for number in range(1, 16):
         shop.add("healthy", number)
-    shop.relay()
     shop.expect_events({"healthy": 15})
 
 
@@ -262,9 +274,10 @@ def outage(trial: Trial) -> None:
     for number in range(1, 21):
         shop.add("healthy", number)
         shop.expect_events({"healthy": number})
+    missing = shop.lose_topic()
     with relay.paused():  # or its steps over the uncommitted rows would count
-        shop.db.sql("INSERT INTO outbox (topic, key, event) SELECT 'missing', md5(n::text), '' "
-                    "FROM generate_series(1, 50000) AS n")
+        shop.db.sql("INSERT INTO outbox (topic, key, event) SELECT %s, md5(n::text), '' "
+                    "FROM generate_series(1, 50000) AS n", missing)
     for number in range(21, 51):  # so many that a relay which serves them only between timeouts cannot finish
         shop.add("healthy", number)
     shop.expect_events({"healthy": 50})

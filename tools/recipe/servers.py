@@ -182,6 +182,9 @@ class Kafka(Service):
     def create_topic(self, name: str, partitions: int, max_bytes: int = 1_000_000) -> None:
         complete(self.admin.create_topics([NewTopic(name, partitions, config={"max.message.bytes": str(max_bytes)})]))
 
+    def delete_topic(self, name: str) -> None:
+        complete(self.admin.delete_topics([name]))
+
     def configure(self, topic: str, setting: str, value: object) -> None:
         entry = ConfigEntry(setting, str(value), incremental_operation=AlterConfigOpType.SET)
         complete(self.admin.incremental_alter_configs([ConfigResource("topic", topic, incremental_configs=[entry])]))

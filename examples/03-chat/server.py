@@ -291,6 +291,8 @@ class Server:
         self.sockets: dict[str, WebSocket] = {}  # by session
         self.sessions = itertools.count(1)
         self.file = open_locked(path) if path else None
+        # An open file still takes writes after it has been deleted. Some file systems always report 0 links.
+        self.counts_links = self.file is not None and os.fstat(self.file.fileno()).st_nlink > 0
         if path:
             sync_folder(path.parent)
         records = self.read_file()
@@ -345,6 +347,9 @@ class Server:
                 os.fsync(self.file.fileno())
             except OSError as error:
                 raise SystemExit(f"server: {self.file.name}: {error.strerror}") from error
+            if self.counts_links and os.fstat(self.file.fileno()).st_nlink == 0:
+                raise SystemExit(f"server: {self.file.name} has been deleted, so new messages would be lost. "
+                                 "Stop the server before you delete its data")
 
     def tell(self, given: Json) -> None:
         """Tells the core what has happened, and does what it wants done."""

@@ -269,10 +269,15 @@ class Server {
   private log = 1; // names the history in the file
   private roomLogs = new Map<string, number>(); // replaces it for rooms that were once deleted
   private file: number | undefined;
+  private path: string | undefined;
+  private countsLinks: boolean;
 
   constructor(path: string | undefined, restored: boolean, hosts: string[]) {
     this.hosts = ["localhost", "127.0.0.1", "::1", ...hosts].map(plainHost).filter((name) => name !== "");
     this.file = path === undefined ? undefined : openLocked(path);
+    this.path = path;
+    // An open file still takes writes after it has been deleted. Some file systems always report 0 links.
+    this.countsLinks = this.file !== undefined && fs.fstatSync(this.file).nlink > 0;
     if (path !== undefined) syncFolder(dirname(path));
     const records = path === undefined ? [] : this.readFile(path);
     for (const record of records) this.apply(record);
@@ -326,6 +331,10 @@ class Server {
     if (this.file === undefined) return;
     fs.appendFileSync(this.file, records.map((record) => `${JSON.stringify(record)}\n`).join(""));
     fs.fsyncSync(this.file);
+    if (this.countsLinks && fs.fstatSync(this.file).nlink === 0) {
+      const advice = "Stop the server before you delete its data";
+      fail(new Error(`${this.path} has been deleted, so new messages would be lost. ${advice}`));
+    }
   }
 
   // Tells the core what has happened, and does what it wants done.

@@ -66,7 +66,7 @@ class FileSystem {
   virtual IoResult<void> write(std::string_view name, std::uint64_t offset,
                                std::string_view data) = 0;
   virtual IoResult<void> truncate(std::string_view name, std::uint64_t size) = 0;
-  /// Makes the content and the size durable (fdatasync).
+  /// Makes the content and the size durable (fdatasync). Fails if the file has been deleted.
   virtual IoResult<void> sync(std::string_view name) = 0;
 
   /// How much the files can still grow, if that is known. A quota may stop them earlier.

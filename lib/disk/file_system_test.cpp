@@ -185,6 +185,23 @@ TEST(LoseUnsynced, ReadsWhatItHoldsBackAndLosesItWithoutASync) {
   EXPECT_EQ(*below.read("a", 0, 100), "0123456789");
 }
 
+TEST(PosixFileSystem, FailsToSyncAFileThatWasDeletedButNotOneThatWasMovedOrLinked) {
+  namespace fs = std::filesystem;
+  const PosixFolder home;
+  const fs::path top = home.path;
+  const auto files = PosixFileSystem::open(top / "data").value();
+  ASSERT_TRUE(files->create("log"));
+  fs::create_hard_link(top / "data/log", top / "backup");
+  fs::rename(top / "data", top / "moved");
+  EXPECT_TRUE(files->sync("log"));
+  fs::remove(top / "moved/log");
+  EXPECT_TRUE(files->sync("log").error_or(IoError{}).what.contains("has been deleted"));
+  fs::copy_file(top / "backup", top / "moved/log");
+  EXPECT_FALSE(files->sync("log"));
+  fs::remove_all(top / "moved");
+  EXPECT_TRUE(files->create("next").error_or(IoError{}).what.contains("has been deleted"));
+}
+
 TEST(LoseUnsynced, ASyncMakesItLast) {
   MemoryDisk disk;
   MemoryFileSystem below(disk);

@@ -52,6 +52,21 @@ IoError error_of(int code, std::string_view verb, const std::string& path) {
                  std::string(verb) + " " + path + ": " + std::generic_category().message(code)};
 }
 
+std::unexpected<IoError> deleted(const std::string& path) {
+  return std::unexpected(IoError{
+      IoErrorKind::io, path + " has been deleted or replaced, so new writes would be lost. Stop a "
+                              "server before you delete its data"});
+}
+
+/// An open file still takes writes after it has been deleted. This looks for its name instead of
+/// counting its links, because some file systems always report none.
+bool is_deleted(int folder, const std::string& name, int file) {
+  struct stat named = {};
+  if (::fstatat(folder, name.c_str(), &named, 0) == -1) return errno == ENOENT;
+  struct stat opened = {};
+  return ::fstat(file, &opened) == 0 && opened.st_ino != named.st_ino;
+}
+
 /// Calls `call` until no signal interrupts it.
 template <class Call>
 auto retry(Call call) {
@@ -174,7 +189,7 @@ IoResult<void> PosixFileSystem::create(std::string_view name) {
     return ::openat(folder_descriptor_, path.c_str(), O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC,
                     new_file_mode);
   });
-  if (descriptor == -1) return failure("create", name);
+  if (descriptor == -1) return errno == ENOENT ? deleted(folder_) : failure("create", name);
   close_clean();
   handles_[path] = Handle{descriptor, false};
   return {};
@@ -295,6 +310,9 @@ IoResult<void> PosixFileSystem::sync(std::string_view name) {
   if (!open) return std::unexpected(open.error());
   if (retry([&] { return ::fdatasync((*open)->descriptor); }) == -1) return failure("sync", name);
   (*open)->dirty = false;
+  const std::string path(name);
+  if (is_deleted(folder_descriptor_, path, (*open)->descriptor))
+    return deleted(folder_ + "/" + path);
   return {};
 }
 

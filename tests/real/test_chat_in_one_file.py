@@ -138,6 +138,19 @@ class ChatInOneFile(RealTest):
         self.serve("server.py")
         self.assertEqual(self.member("Zoe").heard(), ["Ann: server.py", "Ann: server.ts"])
 
+    def test_a_server_stops_when_its_file_is_deleted_but_not_when_it_is_renamed(self):
+        for name in SERVERS:
+            server = self.serve(name, "--file", self.folder / name)
+            moved = (self.folder / name).rename(self.folder / f"{name}.moved")
+            ann = self.member("Ann")
+            ann.say("kept")
+            ann.wait_for("Ann: kept")
+            moved.unlink()
+            ann.say("lost")
+            server.wait_for("has been deleted")
+            self.assertEqual((server.process.wait(), ann.heard()), (1, ["Ann: kept"]))
+            ann.end()
+
     def test_only_known_names_are_accepted_as_the_host(self):
         for name in SERVERS:
             server = self.serve(name, "--allow-host", "chat.example")

@@ -1,5 +1,6 @@
 """A server that is started by hand, without --data-dir, keeps its data."""
 
+import shutil
 import unittest
 
 from realtest import BUILD, RealTest, Server, free_port, wait_for
@@ -45,6 +46,15 @@ class DefaultFolder(RealTest):
     def test_in_memory_nothing_is_written(self):
         self.serve("01-queue/broker", 0, "--in-memory").ask_json("POST", "/queues/demo/tasks", {"payload": 1})
         self.assertEqual(list(self.folder.iterdir()), [])
+
+    def test_a_server_stops_instead_of_writing_into_a_deleted_folder(self):
+        broker = self.broker("--data-dir", self.folder / "data")
+        moved = (self.folder / "data").rename(self.folder / "moved")
+        broker.enqueue()
+        shutil.rmtree(moved)
+        self.assertRaises((AssertionError, OSError), broker.enqueue)
+        self.assertEqual(broker.wait(), 1)
+        self.assertTrue(broker.said("has been deleted"), broker.lines)
 
 
 if __name__ == "__main__":

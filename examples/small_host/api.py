@@ -24,10 +24,10 @@ def json_response(status: int, value: object, content_type: str = "application/j
     return Response(status, json.dumps(value).encode() + b"\n", {"Content-Type": content_type})
 
 
-def problem(status: int, reason: str, detail: str, outcome: str = "not_done") -> Response:
+def problem(status: int, reason: str, detail: str, outcome: str = "not_done", **more: str) -> Response:
     """An error. The outcome "not_done" tells the client that nothing was changed, so a retry is safe."""
     body = {"type": "about:blank", "title": HTTPStatus(status).phrase, "status": status,
-            "detail": detail, "reason": reason, "outcome": outcome}
+            "detail": detail, "reason": reason, "outcome": outcome, **more}
     return json_response(status, body, "application/problem+json")
 
 

@@ -13,8 +13,8 @@ export function jsonResponse(status: number, value: unknown, contentType = "appl
 }
 
 /** An error. The outcome "not_done" tells the client that nothing was changed, so a retry is safe. */
-export function problem(status: number, reason: string, detail: string, outcome = "not_done"): Response {
-  const body = { type: "about:blank", title: STATUS_CODES[status], status, detail, reason, outcome };
+export function problem(status: number, reason: string, detail: string, outcome = "not_done", more = {}): Response {
+  const body = { type: "about:blank", title: STATUS_CODES[status], status, detail, reason, outcome, ...more };
   return jsonResponse(status, body, "application/problem+json");
 }
 

@@ -73,6 +73,8 @@ class Host:
         else:
             print("Started empty: the log has no writes")
         print(NOTICE)
+        if notice := self.log.waiting_notice():
+            print(notice)
         await server.serve_forever()
 
     async def health(self, request: Request) -> Response:

@@ -57,6 +57,7 @@ export abstract class Host {
       if (hasWrites) console.log(`Recovered the log up to write ${recovered.last_control}`);
       else console.log("Started empty: the log has no writes");
       console.log(NOTICE);
+      if (this.log.waitingNotice()) console.log(this.log.waitingNotice());
     } catch (error) {
       stop(`Cannot start: ${(error as Error).message}. Check the ports, the addresses and --data-dir.`);
     }

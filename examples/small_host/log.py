@@ -17,6 +17,10 @@ IF_DAMAGED = ("Do not delete or shorten the log, because this node would forget 
               "down, copy your data out of any other nodes, and then start all nodes with new data folders.")
 IF_MIXED_UP = ("Start each node in the same directory and with the same --data-dir as before. If a log is gone, leave "
                "that node down. To start over, stop all nodes and delete all data folders.")
+IF_GAP = ("That write was not stored. A core must replay its log when it starts, and continue from the last write's "
+          "number without a gap.")
+BECAUSE_NEW = ("because this node's data folder is new, and a new cluster needs every node. If the cluster already "
+               "exists, restart this node with its original folder.")
 FOREIGN = ("is damaged at its start, or another program wrote it, such as the C++ host or an editor that changes "
            "line endings or the encoding")
 
@@ -52,6 +56,7 @@ class Log:
         except BlockingIOError:
             stop(f"{folder} is in use by another process. Stop that process, or choose another --data-dir.")
         self.file = self.path.open("a+b")
+        self.counts_links = os.fstat(self.file.fileno()).st_nlink > 0  # some file systems always report 0
         for path in [self.path, *new_paths]:
             sync_folder(path.parent)
 
@@ -66,13 +71,25 @@ class Log:
         self.starts = [*(record for record in records if "start" in record), {"start": options.owner}]
         # The random ID of each node's log, at the node's ID minus 1. It is empty until it is known.
         new_ids = [secrets.token_hex(8) if node == options.id else "" for node in options.members]
-        self.ids: list[str] = next((record["log_ids"] for record in reversed(records) if "log_ids" in record), new_ids)
-        self.append([self.starts[-1], {"log_ids": self.ids}])
+        saved: Json = next((record for record in reversed(records) if "log_ids" in record), {"log_ids": new_ids})
+        self.ids: list[str] = saved["log_ids"]
+        # A waiting core writes too, so the log itself has to say that it is still new.
+        self.needs_all_ids: bool = saved.get("needs_all", False) or not (log or snapshot)
+        self.append([self.starts[-1], self.ids_record()])
         commit = snapshot[-1] if snapshot else {"seq": "0", "covers": "0"}
-        recovered = {"log": log, "last_control": log[-1]["seq"] if log else commit["covers"],
+        self.last_write = int(log[-1]["seq"] if log else commit["covers"])
+        recovered = {"log": log, "last_control": str(self.last_write),
                      "snapshot": [record for write in snapshot for record in write["records"]],
                      "covered": commit["covers"], "last_bulk": commit["seq"]}
         return recovered, len(self.starts)
+
+    def ids_record(self) -> Json:
+        return {"log_ids": self.ids, "needs_all": self.needs_all_ids}
+
+    def waiting_notice(self) -> str:
+        """Empty once this log has every node's ID. Until then, the cluster may exist without this node knowing."""
+        names = [f"node {node}" for node, known in enumerate(self.ids, 1) if self.needs_all_ids and not known]
+        return f"Waiting for {' and '.join(names)}, {BECAUSE_NEW}" if names else ""
 
     def admit(self, peer: int, their_ids: list[str]) -> bool:
         """Saves the IDs that a peer knows. If one differs from a saved ID, that node has forgotten what it stored."""
@@ -83,13 +100,20 @@ class Log:
                       f"This node's data is in {self.path.parent.absolute()}.\n{IF_MIXED_UP}")
                 return False
         if merged != self.ids:
-            self.append([{"log_ids": merged}])
             self.ids = merged
+            self.append([self.ids_record()])
+            if self.needs_all_ids:
+                print(self.waiting_notice() or "Every node has started. From now on, a majority is enough.")
         return True
 
     def store(self, writes: list[Json]) -> None:
         """Appends to the log, unless the writes are a whole snapshot, which replaces all earlier writes."""
         if writes[-1]["lane"] == "control":
+            for write in writes:
+                self.last_write += 1
+                if int(write["seq"]) != self.last_write:
+                    stop(f"Stopping, because the core gave a write the number {write['seq']} instead of "
+                         f"{self.last_write}. {IF_GAP}")
             self.append(writes)
             return
         # A crash leaves the old file or the complete new file, because a rename is atomic.
@@ -97,7 +121,7 @@ class Log:
         try:
             self.file.close()
             self.file = draft.open("w+b")
-            self.append([*self.starts, {"log_ids": self.ids}, *writes])
+            self.append([*self.starts, self.ids_record(), *writes])
             draft.replace(self.path)
             sync_folder(self.path.parent)
         except OSError as error:
@@ -145,4 +169,10 @@ class Log:
         except OSError as error:
             # Never retry: the kernel may have dropped the data, and a second fsync could still succeed.
             stop(f"Cannot write and sync {self.path}: {error}. Check the disk, then restart this node.")
+        self.stop_if_deleted()
     # ANCHOR_END: append
+
+    def stop_if_deleted(self) -> None:
+        """An open file still takes writes after it has been deleted."""
+        if self.counts_links and os.fstat(self.file.fileno()).st_nlink == 0:
+            stop(f"{self.path} has been deleted, so new writes would be lost. Stop a node before you delete its data.")

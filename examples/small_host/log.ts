@@ -15,6 +15,12 @@ const IF_DAMAGED =
 const IF_MIXED_UP =
   "Start each node in the same directory and with the same --data-dir as before. If a log is gone, leave " +
   "that node down. To start over, stop all nodes and delete all data folders.";
+const IF_GAP =
+  "That write was not stored. A core must replay its log when it starts, and continue from the last write's " +
+  "number without a gap.";
+const BECAUSE_NEW =
+  "because this node's data folder is new, and a new cluster needs every node. If the cluster already " +
+  "exists, restart this node with its original folder.";
 const FOREIGN =
   "is damaged at its start, or another program wrote it, such as the C++ host or an editor that changes " +
   "line endings or the encoding";
@@ -36,9 +42,12 @@ function syncFolder(folder: string): void {
 
 export class Log {
   readonly path: string;
+  readonly countsLinks: boolean; // some file systems always report 0
   file: number;
   starts: Json[] = []; // one record for each start of the node
   ids: string[] = []; // the random ID of each node's log, at the node's ID minus 1; empty until it is known
+  needsAllIds = false;
+  lastWrite = 0;
 
   /** Creates the folder if necessary, and locks it for as long as this process runs. */
   static async open(folder: string): Promise<Log> {
@@ -59,6 +68,7 @@ export class Log {
   private constructor(path: string) {
     this.path = path;
     this.file = fs.openSync(path, "a");
+    this.countsLinks = fs.fstatSync(this.file).nlink > 0;
   }
 
   /** Records this start. Returns what the core has stored, and the incarnation: the number of starts. */
@@ -72,11 +82,25 @@ export class Log {
     if (kind !== "commit") stop(`${this.path} is damaged: it ends inside its snapshot.\n${IF_DAMAGED}`);
     this.starts = [...records.filter((record) => "start" in record), { start: owner }];
     const newIds = members.map((node) => (node === id ? randomBytes(8).toString("hex") : ""));
-    this.ids = records.findLast((record) => "log_ids" in record)?.log_ids ?? newIds;
-    this.append([{ start: owner }, { log_ids: this.ids }]);
+    const saved = records.findLast((record) => "log_ids" in record);
+    this.ids = saved?.log_ids ?? newIds;
+    // A waiting core writes too, so the log itself has to say that it is still new.
+    this.needsAllIds = saved?.needs_all || log.length + bulk.length === 0;
+    this.append([{ start: owner }, this.idsRecord()]);
     const snapshot = bulk.flatMap((write) => write.records);
     const recovered = { log, last_control: log.at(-1)?.seq ?? covered, snapshot, covered, last_bulk };
+    this.lastWrite = Number(recovered.last_control);
     return { recovered, incarnation: this.starts.length };
+  }
+
+  idsRecord(): Json {
+    return { log_ids: this.ids, needs_all: this.needsAllIds };
+  }
+
+  /** Empty once this log has every node's ID. Until then, the cluster may exist without this node knowing. */
+  waitingNotice(): string {
+    const names = this.ids.flatMap((known, index) => (this.needsAllIds && !known ? [`node ${index + 1}`] : []));
+    return names.length > 0 ? `Waiting for ${names.join(" and ")}, ${BECAUSE_NEW}` : "";
   }
 
   /** Saves the IDs that a peer knows. If one differs from a saved ID, that node has forgotten what it stored. */
@@ -89,14 +113,21 @@ export class Log {
       console.log(`Ignoring node ${peer}: ${cause}. This node's data is in ${folder}.\n${IF_MIXED_UP}`);
       return false;
     }
-    if (merged.some((id, index) => id !== this.ids[index])) this.append([{ log_ids: merged }]);
+    if (merged.every((id, index) => id === this.ids[index])) return true;
     this.ids = merged;
+    this.append([this.idsRecord()]);
+    const notice = this.waitingNotice() || "Every node has started. From now on, a majority is enough.";
+    if (this.needsAllIds) console.log(notice);
     return true;
   }
 
   /** Appends to the log, unless the writes are a whole snapshot, which replaces all earlier writes. */
   store(writes: Json[]): void {
     if (writes[0].lane === "control") {
+      for (const { seq } of writes) {
+        if (Number(seq) === ++this.lastWrite) continue;
+        stop(`Stopping, because the core gave a write the number ${seq} instead of ${this.lastWrite}. ${IF_GAP}`);
+      }
       this.append(writes);
       return;
     }
@@ -104,7 +135,7 @@ export class Log {
     try {
       fs.closeSync(this.file);
       this.file = fs.openSync(`${this.path}.new`, "w");
-      this.append([...this.starts, { log_ids: this.ids }, ...writes]);
+      this.append([...this.starts, this.idsRecord(), ...writes]);
       fs.renameSync(`${this.path}.new`, this.path);
       syncFolder(dirname(this.path));
     } catch (error) {
@@ -159,6 +190,13 @@ export class Log {
       // Never retry: the kernel may have dropped the data, and a second fsync could still succeed.
       stop(`Cannot write and sync ${this.path}: ${error}. Check the disk, then restart this node.`);
     }
+    this.stopIfDeleted();
   }
   // ANCHOR_END: append
+
+  /** An open file still takes writes after it has been deleted. */
+  stopIfDeleted(): void {
+    if (!this.countsLinks || fs.fstatSync(this.file).nlink > 0) return;
+    stop(`${this.path} has been deleted, so new writes would be lost. Stop a node before you delete its data.`);
+  }
 }

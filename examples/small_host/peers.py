@@ -1,7 +1,8 @@
 """TCP connections to the other nodes. A node sends on the connections that it opens, and receives on those it accepts.
 
 Each message is one line of JSON. Cores expect messages to be lost, so nothing here retries a message.
-The first message on a connection is a hello, with the IDs of the logs that its sender knows.
+The first message on a connection is a hello, with the IDs of the logs that its sender knows. A node that still
+waits for an ID closes the connection after the hello, so its peer reconnects and says what it has learned since.
 """
 
 import asyncio
@@ -22,6 +23,7 @@ MAX_CONNECTIONS = 64
 CONNECT_TIMEOUT_S = 2
 RECONNECT_DELAY_S = 0.1
 SILENCE_TIMEOUT_MS = 3000
+IF_TOO_LARGE = "The sender must split its data into smaller messages. In Raft, use batch."
 
 
 def close_when_silent(writer: asyncio.StreamWriter) -> None:
@@ -81,6 +83,7 @@ class Peers:
                     print(f"Connected to node {peer} at {name}:{port}")
                 in_outage = False
                 self.outgoing[peer] = writer
+                self.log.stop_if_deleted()  # or a new log would save the ID of one that never returns
                 self.send(peer, {"type": "hello", "log_ids": self.log.ids})
                 with closing(writer), suppress(OSError):
                     close_when_silent(writer)
@@ -104,11 +107,14 @@ class Peers:
         try:
             if self.incoming <= MAX_CONNECTIONS:
                 close_when_silent(writer)
-                if self.admit(*self.unwrap(await reader.readuntil(b"\n"))):
-                    await self.receive(reader)
-                else:
+                if not self.admit(*self.unwrap(await reader.readuntil(b"\n"))):
                     await disconnected(reader)  # if this node closed the connection, the peer would only reconnect
-        except (ValueError, RecursionError, asyncio.LimitOverrunError):
+                elif not self.log.waiting_notice():
+                    await self.receive(reader)
+        except asyncio.LimitOverrunError:
+            sender = writer.get_extra_info("peername")[0]
+            print(f"Dropped a message from {sender}, because it exceeds {MAX_LINE_BYTES >> 20} MiB. {IF_TOO_LARGE}")
+        except (ValueError, RecursionError):
             sender = writer.get_extra_info("peername")[0]
             print(f"Closed a connection from {sender} that sent no valid message. Do all nodes have the same --peers?")
         except (OSError, asyncio.IncompleteReadError):

@@ -1,7 +1,8 @@
 // TCP connections to the other nodes. A node sends on the connections that it opens, and receives on those it accepts.
 //
 // Each message is one line of JSON. Cores expect messages to be lost, so nothing here retries a message.
-// The first message on a connection is a hello, with the IDs of the logs that its sender knows.
+// The first message on a connection is a hello, with the IDs of the logs that its sender knows. A node that still
+// waits for an ID closes the connection after the hello, so its peer reconnects and says what it has learned since.
 import { lookup } from "node:dns/promises";
 import { once } from "node:events";
 import { type AddressInfo, createServer, Socket } from "node:net";
@@ -17,8 +18,12 @@ const CONNECT_TIMEOUT_MS = 2000;
 const RECONNECT_DELAY_MS = 100;
 const KEEPALIVE_MS = 1000;
 const SILENCE_TIMEOUT_MS = 3000;
+const IF_TOO_LARGE = "The sender must split its data into smaller messages. In Raft, use batch.";
 
 type Deliver = (sender: number, message: Json) => void;
+
+class StillWaiting extends Error {}
+class TooLarge extends Error {}
 
 /**
  * TCP doubles its delay between retransmissions, so after a partition, a new connection works much sooner.
@@ -77,6 +82,7 @@ export class Peers {
         if (inOutage) console.log(`Connected to node ${peer} at ${name}:${port}`);
         inOutage = false;
         this.outgoing.set(peer, socket);
+        this.log.stopIfDeleted(); // or a new log would save the ID of one that never returns
         this.send(peer, { type: "hello", log_ids: this.log.ids });
         closeWhenSilent(socket);
         await once(socket, "close").catch(() => {}); // the next attempt shows whether this is an outage
@@ -108,11 +114,18 @@ export class Peers {
     try {
       await this.receive(socket, (peer, message) => {
         if (isAdmitted) this.deliver(peer, message);
-        isAdmitted ??= this.admit(peer, message);
+        if (isAdmitted !== undefined) return;
+        isAdmitted = this.admit(peer, message);
+        if (isAdmitted && this.log.waitingNotice()) throw new StillWaiting();
       });
     } catch (error) {
+      if (error instanceof StillWaiting) return;
       if (error === socket.errored) return; // the peer has stopped, perhaps in the middle of a message
-      console.log(`Closed a connection from ${sender} that sent no valid message. Do all nodes have the same --peers?`);
+      console.log(
+        error instanceof TooLarge
+          ? `Dropped a message from ${sender}, because it exceeds ${MAX_LINE_LENGTH >> 20} MiB. ${IF_TOO_LARGE}`
+          : `Closed a connection from ${sender} that sent no valid message. Do all nodes have the same --peers?`,
+      );
     } finally {
       clearInterval(keepalive);
       socket.destroy();
@@ -133,7 +146,7 @@ export class Peers {
       const lines: string[] = chunk.split("\n");
       lines[0] = partial + lines[0];
       partial = lines.pop() ?? ""; // the text after the last newline waits for the next read
-      if (partial.length > MAX_LINE_LENGTH) throw new Error("the line is too long");
+      if (partial.length > MAX_LINE_LENGTH) throw new TooLarge();
       for (const line of lines) deliver(...this.unwrap(line));
     }
   }

@@ -31,6 +31,7 @@ NUMBERS = {  # the lowest value, the highest value and the default
 REFUSALS = {
     "no_such_task": (404, "This queue has no such task."),
     "stale_lease": (409, "The task is completed, or no longer held under this lease."),
+    "key_reused": (422, "This idempotency key was already used with another payload; use a new key for a new task."),
     "queue_full": (429, "The queue is full; retry later."),
     "too_many_keys": (429, "The limit of idempotency keys is reached; retry when old keys have expired."),
 }
@@ -176,7 +177,8 @@ def response_to(result: Json) -> Response:
         case "done":
             return Response(204)
     status, detail = REFUSALS.get(result["reason"], (400, "This core does not support the request."))
-    return problem(status, result["reason"], f"{detail} Nothing was changed.")
+    reused = {name: result[field] for name, field in (("idempotency_key", "key"), ("id", "task")) if field in result}
+    return problem(status, result["reason"], f"{detail} Nothing was changed.", **reused)
 
 
 def main(make_core: MakeCore) -> None:

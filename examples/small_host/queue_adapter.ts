@@ -25,6 +25,7 @@ const NUMBERS: Record<string, [low: number, high: number, fallback: number]> = {
 const REFUSALS: Record<string, [number, string]> = {
   no_such_task: [404, "This queue has no such task."],
   stale_lease: [409, "The task is completed, or no longer held under this lease."],
+  key_reused: [422, "This idempotency key was already used with another payload; use a new key for a new task."],
   queue_full: [429, "The queue is full; retry later."],
   too_many_keys: [429, "The limit of idempotency keys is reached; retry when old keys have expired."],
 };
@@ -191,7 +192,8 @@ function responseTo(result: Json): Response {
   if (result.type === "leased") return jsonResponse(200, { tasks: result.tasks.map(leasedTask) });
   if (result.type === "done") return { status: 204, headers: {} };
   const [status, detail] = REFUSALS[result.reason] ?? [400, "This core does not support the request."];
-  return problem(status, result.reason, `${detail} Nothing was changed.`);
+  const reused = { idempotency_key: result.key, id: result.task };
+  return problem(status, result.reason, `${detail} Nothing was changed.`, "not_done", reused);
 }
 
 export function main(makeCore: MakeCore): Promise<void> {

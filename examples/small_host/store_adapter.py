@@ -53,6 +53,8 @@ class StoreHost(Host):
             raise BadRequest("at-least must be a version, such as 8.3.")
         if request.method != "GET":
             request.check_write_headers()
+            if notice := self.log.waiting_notice():
+                return problem(503, "bootstrapping", f"{notice} Nothing was changed.")
         command = {"type": request.method.lower(), "key": checked_key(key), "level": parameters["level"],
                    "at_least": {"epoch": version[1], "number": version[2]}}
         if request.method == "PUT":

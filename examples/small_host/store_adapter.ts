@@ -47,7 +47,11 @@ class StoreHost extends Host {
     const version = /^(0|[1-9]\d{0,14})\.(0|[1-9]\d{0,14})$/.exec(atLeast);
     if (!version) throw new BadRequest("at-least must be a version, such as 8.3.");
     const type = request.method.toLowerCase();
-    if (type !== "get") checkWriteHeaders(request);
+    if (type !== "get") {
+      checkWriteHeaders(request);
+      const notice = this.log.waitingNotice();
+      if (notice) return problem(503, "bootstrapping", `${notice} Nothing was changed.`);
+    }
     const command: Json = { type, key: checkedKey(key), level, at_least: { epoch: version[1], number: version[2] } };
     if (type === "put") command.value = request.body.toString("base64");
     const result = await this.ask(request, command);

@@ -108,6 +108,13 @@ def start_all(nodes):
     return nodes
 
 
+def form(nodes):
+    """Starts the nodes of a new cluster, and waits until any of them may stop."""
+    for node in start_all(nodes):
+        node.wait_for_output("Every node has started")
+    return nodes
+
+
 def ask_any(nodes, *request):
     """Retries until a node gives a final response. Returns that node and the response."""
     def attempt():

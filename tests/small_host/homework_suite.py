@@ -4,7 +4,7 @@ import random
 import sys
 import time
 
-from cluster import EXAMPLES, GIVE_UP_AFTER_S, ROOT, ask_any, new_cluster, run, start_all, wait_for
+from cluster import EXAMPLES, GIVE_UP_AFTER_S, ROOT, ask_any, form, new_cluster, run, start_all, wait_for
 
 THRESHOLD = 1000  # entries between two snapshots
 
@@ -29,9 +29,9 @@ class HomeworkTests:
     homework_command: list  # starts a node with seven steps
 
     def test_a_follower_catches_up_from_a_snapshot_of_15_mb(self):
-        *others, late = new_cluster(self, self.homework_command, 3)
+        *others, late = form(new_cluster(self, self.homework_command, 3))
         values = {f"/kv/{number}": random.randbytes(100_000) for number in range(150)}
-        start_all(others)
+        late.kill()
         for key, value in values.items():
             ask_any(others, "PUT", key, value)
         write_until_compacted(others)

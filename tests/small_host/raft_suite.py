@@ -7,13 +7,14 @@ import random
 import shutil
 import signal
 import socket
+import tempfile
 import threading
 import time
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 from pathlib import Path
 
-from cluster import BUILD, GIVE_UP_AFTER_S, ask_any, new_cluster, run, start_all, wait_for
+from cluster import BUILD, GIVE_UP_AFTER_S, ask_any, form, new_cluster, run, start_all, wait_for
 
 FAULT_SECONDS = float(os.environ.get("SMALL_HOST_SECONDS", 0))  # each kind of fault happens at least once
 MIB = 2**20
@@ -89,6 +90,7 @@ def kill_all(leader, others):
 
 class RaftHostTests:
     command: list  # starts a node, given flags
+    oversized_message = b"x" * 17 * MIB
 
     def cluster(self, count):
         return start_all(new_cluster(self, self.command, count))
@@ -146,8 +148,8 @@ class RaftHostTests:
 
     def test_a_follower_catches_up_in_batches_that_suit_a_slow_link(self):
         """A follower syncs each message's entries at once, so the growth of its log shows the size of a batch."""
-        *others, late = new_cluster(self, self.command, 3)
-        start_all(others)
+        *others, late = form(new_cluster(self, self.command, 3))
+        late.kill()
         for number in range(30):
             ask_any(others, "PUT", f"/kv/{number}", b"x" * 10_000)
         late.start()
@@ -167,8 +169,9 @@ class RaftHostTests:
                              (400, put + b"Transfer-Encoding: chunked\r\n\r\n-1"),
                              (200, b"GET /health HTTP/1.0"), (100, put + b"Content-Length: 5\r\nExpect: 100-continue")]:
             self.assertEqual(send_raw(node.port, head + b"\r\n\r\n"), b"HTTP/1.1 %d" % status)
-        for garbage in (put + b"\r\n", b"null" + b" " * 50 + b"\n", b"x" * 17 * MIB):
+        for garbage in (put + b"\r\n", b"null" + b" " * 50 + b"\n", self.oversized_message):
             self.assertEqual(send_raw(node.peer_port, garbage).strip(b"\n"), b"")  # apart from keepalive bytes
+        node.wait_for_output("because it exceeds 16 MiB")
         self.assertEqual(node.ask("GET", "/health").status, 200)
 
     def test_it_listens_only_on_the_loopback_address(self):
@@ -268,20 +271,49 @@ class RaftHostTests:
         second.start()
         self.assertEqual(ask_any([second, third], "GET", "/kv/seat")[1].body, b"ann")
 
-    def test_a_node_of_an_older_cluster_is_ignored_by_nodes_that_have_never_met_it(self):
-        *others, old = self.cluster(3)
-        ask_any([*others, old], "PUT", "/kv/old", b"1")
-        wait_for(lambda: old.ask("GET", "/kv/old?consistency=stale").status == 200, "the old value")
-        for node in (old, *others):
+    def test_a_new_cluster_needs_every_node_even_after_its_cores_have_written(self):
+        first, second, third = new_cluster(self, self.command, 3)
+        for _ in range(2):
+            first.kill()
+            second.kill()
+            for node in start_all([first, second]):
+                node.wait_for_output("Waiting for node 3,")
+                wait_for(lambda node=node: node.output().count("starts an election") >= 3, "elections that fail")
+            self.assertNotIn("is the leader", first.output() + second.output())
+        second.kill()  # node 1 passes its ID on
+        self.assertEqual(ask_any([first, third.start()], "PUT", "/kv/a", b"1")[1].status, 204)
+
+    def test_two_new_folders_form_no_second_cluster_until_the_third_is_new_too(self):
+        *others, old = nodes = form(new_cluster(self, self.command, 3))
+        for node in others:
             node.kill()
-        for node in others:
             shutil.rmtree(node.data)
-        ask_any(start_all(others), "PUT", "/kv/new", b"2")
-        old.start()
-        for node in others:
+        for node in start_all(others):
             node.wait_for_output("Ignoring node 3")
-        wait_for(lambda: old.output().count("starts an election") >= 3, "elections that fail")
-        self.assertEqual([ask_any(others, "GET", f"/kv/{key}")[1].status for key in ("old", "new")], [404, 200])
+            wait_for(lambda node=node: node.output().count("starts an election") >= 3, "elections that fail")
+        self.assertEqual([node.ask("PUT", "/kv/a", b"1").status for node in others], [503, 503])
+        old.kill()
+        shutil.rmtree(old.data)
+        old.start()
+        self.assertEqual(ask_any(nodes, "PUT", "/kv/a", b"1")[1].status, 204)
+
+    def test_a_node_stops_when_its_log_is_deleted_but_not_when_it_is_moved_or_linked(self):
+        nodes = self.cluster(2)
+        moved = nodes[0].data.rename(nodes[0].home / "moved")
+        os.link(moved / "log", backup := nodes[0].home / "backup")
+        ask_any(nodes, "PUT", "/kv/a", b"kept")
+        backup.unlink()
+        ask_any(nodes, "PUT", "/kv/a", b"kept")
+        shutil.rmtree(moved)
+        self.assertNotIn(204, [node.ask("PUT", "/kv/a", b"lost").status for node in nodes])
+        self.assertEqual(nodes[0].process.wait(GIVE_UP_AFTER_S), 1)
+        self.assertIn("has been deleted", nodes[0].output())
+
+    def test_a_log_that_never_had_a_link_does_not_count_as_deleted(self):
+        node, unlinked = self.lone_node(), self.enterContext(tempfile.TemporaryFile())
+        node.data.mkdir(parents=True)
+        node.log.symlink_to(f"/proc/{os.getpid()}/fd/{unlinked.fileno()}")  # like a file system that reports no links
+        node.start().wait_for_output("term 2")
 
     def test_only_the_nodes_own_first_record_is_dropped_as_torn(self):
         node = self.lone_node().start()

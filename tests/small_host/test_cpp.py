@@ -14,6 +14,8 @@ from raft_suite import RaftHostTests
 
 
 class Cpp(RaftHostTests, HomeworkTests, unittest.TestCase):
+    oversized_message = bytes.fromhex("4c4142570100000000001001000000000ddb2814")  # a header that announces 17 MiB
+
     @classmethod
     def setUpClass(cls):
         home = Path(cls.enterClassContext(tempfile.TemporaryDirectory()))

@@ -4,6 +4,7 @@ import functools
 import json
 import os
 import re
+import shutil
 import socket
 import subprocess
 import sys
@@ -88,6 +89,29 @@ class ScriptTests(RaftHostTests, HomeworkTests):
         self.addCleanup(process.kill)
         self.assertRegex(next(line for line in process.stdout if "Listening" in line), r"data/queue-\w+-in-memory ")
 
+    def test_a_queue_that_does_not_replay_its_log_stops_before_it_overwrites_a_task(self):
+        broker = self.server("01-queue/stages/4-log/queue")
+        broker.ask("POST", TASKS, {"payload": "owl"})
+        broker.kill()
+        finished = list(broker.command)
+        folder = broker.home / "examples/unfinished"
+        shutil.copytree(EXAMPLES / "01-queue/stages/4-log", folder)
+        shutil.copy(EXAMPLES / "01-queue/package.json", folder)
+        (folder.parent / "small_host").symlink_to(EXAMPLES / "small_host")
+        core = broker.command[len(self.interpreter)] = folder / f"queue{self.suffix}"
+        core.write_text(re.sub(r"on_start\(|onStart\(", "unused(", core.read_text()))
+        self.assertEqual(broker.start().ask("POST", TASKS, {"payload": "wren"}).status, 0)
+        broker.wait_for_output("gave a write the number 1 instead of 2")
+        broker.kill()
+        broker.command = finished
+        (task,) = broker.start().ask("POST", LEASES, {"worker": "ann", "max": 9}).json["tasks"]
+        self.assertEqual(task["payload"], "owl")
+
+    def test_a_store_node_that_waits_for_the_others_rejects_writes(self):
+        node = new_cluster(self, self.program("02-store/stages/2-copies/store"), 2)[1].start()
+        reply = node.ask("PUT", "/kv/alps?level=one", b"lake")
+        self.assertEqual((reply.status, reply.json["reason"]), (503, "bootstrapping"))
+
     def test_an_idempotency_key_stores_a_task_once(self):
         def enqueue(*keys):
             tasks = [{"payload": key, "idempotency_key": key} for key in keys]
@@ -96,7 +120,9 @@ class ScriptTests(RaftHostTests, HomeworkTests):
         for core in ("01-queue/queue", "01-queue/stages/1-fifo/queue", "01-queue/stages/4-log/queue"):
             broker = self.server(core)
             self.assertEqual([enqueue("owl"), enqueue("wren", "owl", "wren")], [["1"], ["2", "1", "2"]])
-            self.assertEqual(broker.ask("POST", TASKS, {"payload": 1}, {"Idempotency-Key": '"owl"'}).json["ids"], ["1"])
+            retry, reuse = (broker.ask("POST", TASKS, {"payload": payload}, {"Idempotency-Key": '"owl"'})
+                            for payload in ("owl", "lark"))
+            self.assertEqual((retry.json["ids"], reuse.status, reuse.json["id"]), (["1"], 422, "1"))
             other_queue = broker.ask("POST", "/queues/mail/tasks", {"payload": 1, "idempotency_key": "owl"})
             self.assertEqual(other_queue.json["ids"], ["3"])
         broker.cut_power()

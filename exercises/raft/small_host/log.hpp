@@ -3,6 +3,7 @@
 
 #include <fcntl.h>
 #include <sys/file.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <cerrno>
@@ -46,6 +47,7 @@ class Log {
     if (::flock(lock, LOCK_EX | LOCK_NB) != 0) refuse("is in use by another process");
     file_ = ::open(path_.c_str(), O_RDWR | O_CREAT | O_APPEND, 0600);
     check(file_ >= 0, "open");
+    counts_links_ = has_links();
     sync_folder(folder);
 
     Start start;
@@ -55,10 +57,11 @@ class Log {
         const std::string name(record.payload.view());
         if (name != owner) refuse("belongs to " + name);
         ++start.incarnation;
-      } else if (record.kind == ids_record) {
+      } else if (record.kind == ids_record || record.kind == all_ids_record) {
         const auto saved = wire::decode<LogIds>(record.payload);
         if (!saved) refuse("is damaged: " + saved.error().what, if_damaged);
         ids_ = *saved;
+        needs_all_ids_ = record.kind == all_ids_record;
       } else {
         const auto write = wire::decode<Write>(record.payload);
         if (!write) refuse("is damaged: " + write.error().what, if_damaged);
@@ -76,10 +79,31 @@ class Log {
     }
     for (const auto& [node, address] : options.members) nodes_.push_back(node);
     if (ids_.ids.empty()) create_id(options.id);
+    if (start.recovered.log.empty() && start.recovered.snapshot.empty()) needs_all_ids_ = true;
+    append(ids_kind(), wire::encode(ids_));
+    last_write_ = start.recovered.last_control.value;
     return start;
   }
 
   const LogIds& ids() const { return ids_; }
+
+  /// Empty once this log has every node's ID. Until then, the cluster may exist without this node
+  /// knowing.
+  std::string waiting_notice() const {
+    std::string names;
+    for (std::size_t i = 0; needs_all_ids_ && i < nodes_.size(); ++i) {
+      if (!ids_.ids[i].empty()) continue;
+      names += (names.empty() ? "node " : " and node ") + std::to_string(nodes_[i].value);
+    }
+    return names.empty() ? "" : "Waiting for " + names + ", " + because_new;
+  }
+
+  /// An open file still takes writes after it has been deleted.
+  void stop_if_deleted() const {
+    if (!counts_links_ || has_links()) return;
+    stop(path_ +
+         " has been deleted, so new writes would be lost. Stop a node before you delete its data.");
+  }
 
   /// Saves the IDs that a peer knows, which are as many as ours. If one differs from a saved ID,
   /// this says so and returns false: that node has forgotten its votes and entries.
@@ -95,19 +119,24 @@ class Log {
                  folder + ".\n" + if_mixed_up);
       return false;
     }
-    if (merged.ids != ids_.ids) append(ids_record, wire::encode(merged));
+    if (merged.ids == ids_.ids) return true;
     ids_ = merged;
+    append(ids_kind(), wire::encode(ids_));
+    const std::string notice = waiting_notice();
+    if (needs_all_ids_)
+      print_line(notice.empty() ? "Every node has started. From now on, a majority is enough."
+                                : notice);
     return true;
   }
 
   /// Returns once the write is durable. A snapshot becomes durable with its last write, the commit,
   /// and then replaces all earlier writes.
   void store(const Write& write) {
-    if (write.kind == core::WriteKind::log) return append(write_record, wire::encode(write));
+    if (write.kind == core::WriteKind::log) return append_write(write);
     wire::append_frame(snapshot_, write_record, wire::encode(write));
     if (write.kind != core::WriteKind::commit) return;
     std::string head = starts_;
-    wire::append_frame(head, ids_record, wire::encode(ids_));
+    wire::append_frame(head, ids_kind(), wire::encode(ids_));
     replace_file(head + std::exchange(snapshot_, ""));
   }
 
@@ -115,6 +144,15 @@ class Log {
   static constexpr std::uint16_t start_record = 1;  // one for each start of the node
   static constexpr std::uint16_t write_record = 2;
   static constexpr std::uint16_t ids_record = 3;  // the last one counts
+  /// The same, for a log that needs all IDs. Its writes cannot show that it is new, because a
+  /// waiting core writes too.
+  static constexpr std::uint16_t all_ids_record = 4;
+  static constexpr const char* because_new =
+      "because this node's data folder is new, and a new cluster needs every node. If the cluster "
+      "already exists, restart this node with its original folder.";
+  static constexpr const char* if_gap =
+      "That write was not stored. A core must replay its log when it starts, and continue from the "
+      "last write's number without a gap.";
   static constexpr const char* if_mixed_up =
       "Start each node in the same directory and with the same --data-dir as before. If a log is "
       "gone, leave that node down. To start over, stop all nodes and delete all data folders.";
@@ -127,7 +165,22 @@ class Log {
     std::random_device random;
     const std::string id = std::to_string(std::uint64_t{random()} << 32 | random());
     for (const core::NodeId node : nodes_) ids_.ids.push_back(node == self ? id : "");
-    append(ids_record, wire::encode(ids_));
+  }
+
+  std::uint16_t ids_kind() const { return needs_all_ids_ ? all_ids_record : ids_record; }
+
+  bool has_links() const {
+    struct stat status = {};
+    check(::fstat(file_, &status) == 0, "examine");
+    return status.st_nlink > 0;
+  }
+
+  void append_write(const Write& write) {
+    if (write.seq.value != ++last_write_) {
+      stop("Stopping, because the core gave a write the number " + std::to_string(write.seq.value) +
+           " instead of " + std::to_string(last_write_) + ". " + if_gap);
+    }
+    append(write_record, wire::encode(write));
   }
 
   // ANCHOR: append
@@ -140,6 +193,7 @@ class Log {
       record.erase(0, static_cast<std::size_t>(written));
     }
     check(::fsync(file_) == 0, "sync");  // a failure stops the process
+    stop_if_deleted();
   }
   // ANCHOR_END: append
 
@@ -240,9 +294,12 @@ class Log {
   std::string path_;
   std::vector<core::NodeId> nodes_;
   LogIds ids_;
+  bool needs_all_ids_ = false;
+  std::uint64_t last_write_ = 0;
   std::string starts_;    // all start records
   std::string snapshot_;  // its writes so far
   int file_ = -1;
+  bool counts_links_ = false;       // some file systems always report 0
   std::uint64_t intact_bytes_ = 0;  // the length of the complete records that recover() found
 };
 

@@ -17,6 +17,7 @@ int main(int argc, char** argv) {
     print_line(is_empty ? "Started empty: the log has no writes"
                         : "Recovered the log up to write " + last_write);
     print_line(limitations);
+    if (const std::string notice = log.waiting_notice(); !notice.empty()) print_line(notice);
     host.step(start);
     loop.run();
   } catch (const std::exception& error) {

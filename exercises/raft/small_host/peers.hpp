@@ -78,6 +78,7 @@ class Link {
         if (std::exchange(in_outage_, false)) print_line("Connected to " + name_);
         connected_ = true;
         unsent_.clear();
+        log_.stop_if_deleted();  // or a new log would save the ID of one that never returns
         wire::append_frame(unsent_, hello_frame, wire::encode(Hello{self_, peer_, log_.ids()}));
         co_await write_messages();
       } catch (const NetworkError& error) {
@@ -164,7 +165,7 @@ class Peers {
     bool is_admitted = false;
     while (true) {
       const auto next = reader.next();
-      if (!next) co_return;  // too large, or a wrong checksum: disconnect
+      if (!next) co_return report(next.error());  // too large, or a wrong checksum: disconnect
       const std::optional<wire::Frame>& frame = next.value();
       if (frame) {
         if (!handle(*frame, is_admitted)) co_return;
@@ -177,14 +178,24 @@ class Peers {
   }
   // ANCHOR_END: receive
 
-  /// Returns false if the frame is invalid. A peer that is not admitted stays connected, because it
-  /// would only reconnect.
+  static void report(wire::FrameError error) {
+    if (error != wire::FrameError::too_large) {
+      return print_line(
+          "Closed a connection that sent no valid message. Do all nodes have the same --peers?");
+    }
+    print_line("Dropped a message, because it exceeds " + std::to_string(max_message_bytes >> 20) +
+               " MiB. The sender must split its data into smaller messages. In Raft, use batch.");
+  }
+
+  /// Returns false to close the connection. A node that still waits for an ID does so after a hello,
+  /// so its peer reconnects and says what it has learned since. A peer that is not admitted stays
+  /// connected, because it would only reconnect.
   bool handle(const wire::Frame& frame, bool& is_admitted) {
     if (frame.kind == hello_frame) {
       const auto hello = wire::decode<Hello>(frame.payload);
       if (!hello || !is_for_us(hello->from, hello->to, hello->logs.ids.size())) return false;
       is_admitted = log_.admit(hello->from, hello->logs);
-      return true;
+      return !is_admitted || log_.waiting_notice().empty();
     }
     const auto envelope = wire::decode<Envelope>(frame.payload);
     if (!envelope || !is_for_us(envelope->from, envelope->to, links_.size())) return false;

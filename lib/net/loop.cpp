@@ -68,10 +68,10 @@ class Loop::Impl final : public HttpSink {
   Impl& operator=(const Impl&) = delete;
   ~Impl() override { close_all(); }
 
-  std::expected<void, std::string> listen() {
+  std::expected<void, std::string> listen(bool has_writes) {
     auto opened = port_.open(options_.http);
     guard_.set_port(port_.number());
-    if (opened && options_.peers) opened = peers_.listen();
+    if (opened && options_.peers) opened = peers_.listen(has_writes);
     if (opened && options_.lab) opened = lab_.open(options_.data_dir);
     return opened;
   }
@@ -367,6 +367,7 @@ std::optional<HttpResponse> Loop::Impl::own_answer(const HttpRequest& http) {
   if (http.path == "/metrics") return only_get(http, "text/plain; version=0.0.4", metrics_text());
   if (is_stopping()) return unavailable(node_is_stopping());
   if (is_disk_behind()) return unavailable(disk_stalled());
+  if (auto why = peers_.awaits_peers(); why && http.method != "GET") return unavailable(*why);
   // Forwarding such a write would end in an unknown outcome, which the client cannot retry.
   const bool follows = leader_ != core::NodeId{} && leader_ != options_.node;
   if (follows && http.method != "GET" && !peers_.is_available(leader_)) {
@@ -465,6 +466,7 @@ std::optional<NotReady> Loop::Impl::not_ready() const {
                     "This node and its peers cannot decode each other's messages. Run the same "
                     "system and version on all nodes."};
   }
+  if (auto why = peers_.awaits_peers()) return why;
   return driver_.not_ready();
 }
 
@@ -491,6 +493,7 @@ void Loop::Impl::expire_requests() {
 void Loop::Impl::sweep() {
   const SteadyTime at = now();
   if (disk_) collect_from_disk();  // a process that was paused must not blame its disk
+  if (const auto kept = peers_.check_folder(); !kept) disk_failed_ = kept.error().what;
   detect_disk_stall();
   expire_requests();
   readiness_log_.observe(not_ready(), at);
@@ -582,7 +585,7 @@ void Loop::Impl::close_all() {
 Loop::Loop(const NodeOptions& options, Driver& driver, std::optional<disk::Store> store)
     : impl_(std::make_unique<Impl>(options, driver, std::move(store))) {}
 Loop::~Loop() = default;
-std::expected<void, std::string> Loop::listen() { return impl_->listen(); }
+std::expected<void, std::string> Loop::listen(bool has_writes) { return impl_->listen(has_writes); }
 std::uint16_t Loop::http_port() const { return impl_->port(); }
 std::uint16_t Loop::peer_port() const { return impl_->peer_port(); }
 std::expected<void, std::string> Loop::run() { return impl_->run(); }

@@ -22,8 +22,9 @@ class Loop {
   Loop(const NodeOptions& options, Driver& driver, std::optional<disk::Store> store);
   ~Loop();
 
-  /// Opens the ports. The error is a sentence that says what to do.
-  std::expected<void, std::string> listen();
+  /// Opens the ports. `has_writes`: whether the core has ever written to the store. The error is a
+  /// sentence that says what to do.
+  std::expected<void, std::string> listen(bool has_writes);
   /// What was opened; of use when 0 was asked for.
   std::uint16_t http_port() const;
   std::uint16_t peer_port() const;

@@ -394,6 +394,7 @@ class Node {
     if constexpr (requires { api.refuses(*recovered); }) {
       if (auto why = api.refuses(*recovered)) return std::unexpected(std::move(*why));
     }
+    const bool has_writes = !recovered->snapshot.empty() || !recovered->log.empty();
     const std::uint64_t seed = seed_of_core(options.seed, folder->incarnation);
     auto recorder = Recorder::open(
         options.record,
@@ -407,7 +408,7 @@ class Node {
                        options.peers ? std::optional(folder->disk) : std::nullopt},
         std::move(*recorder), folder->store.has_value());
     std::unique_ptr<Node> node(new Node(options, std::move(*folder), std::move(driver)));
-    auto listening = node->loop_.listen();
+    auto listening = node->loop_.listen(has_writes);
     if (!listening) return std::unexpected(std::move(listening).error());
     return node;
   }

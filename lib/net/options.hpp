@@ -81,6 +81,11 @@ struct Listen {
   std::uint16_t port = 0;
 };
 
+/// NodeOptions::how_to_take_in for a core that cannot replace a disk.
+inline constexpr const char* how_to_restore_disk =
+    ". Restart the refused node with its original data folder. To start over, stop all nodes and "
+    "delete all of their data folders, or add --fresh to your ./lab up command";
+
 struct NodeOptions {
   std::string system;           // "queue": names the traces and the folder's owner
   std::string cluster = "lab";  // a peer of another cluster is refused

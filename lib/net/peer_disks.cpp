@@ -1,5 +1,6 @@
 #include "net/peer_disks.hpp"
 
+#include <algorithm>
 #include <cstdint>
 #include <sstream>
 #include <string_view>
@@ -13,6 +14,8 @@ namespace {
 
 constexpr std::string_view file_name = "peer-disks";  // each line has a peer's ID and its disk's
 constexpr std::string_view draft_name = "peer-disks.new";
+/// Exists while the folder is new. The log cannot show that, because a waiting core writes too.
+constexpr std::string_view marker_name = "awaits-peers";
 constexpr std::uint64_t max_file_bytes = 1 << 20;
 
 using Disks = std::map<core::NodeId, core::DiskId>;
@@ -35,17 +38,25 @@ disk::IoResult<void> replace_file(disk::FileSystem& files, const Disks& disks) {
   return done;
 }
 
+disk::IoResult<void> mark_as_new(disk::FileSystem& files) {
+  auto done = files.create(marker_name);
+  if (done) done = files.sync_folder();
+  return done;
+}
+
 }  // namespace
 
-std::expected<void, std::string> PeerDisks::open(const NodeOptions& options) {
+std::expected<void, std::string> PeerDisks::open(const NodeOptions& options, bool has_writes) {
   if (!options.records_peer_disks || options.data_dir.empty()) return {};
   auto files = disk::PosixFileSystem::open(options.data_dir);
   if (!files) return std::unexpected(files.error().what);
   files_ = std::move(*files);
-  if (options.forgets_peer_disks) {
-    const auto emptied = replace_file(*files_, {});
-    if (!emptied) return std::unexpected(emptied.error().what);
-  }
+  disk::IoResult<void> done;
+  const bool is_marked = files_->size(marker_name).has_value();
+  is_new_ = is_marked || !has_writes || options.forgets_peer_disks;
+  if (is_new_ && !is_marked) done = mark_as_new(*files_);
+  if (done && options.forgets_peer_disks) done = replace_file(*files_, {});
+  if (!done) return std::unexpected(done.error().what);
   const auto text = files_->read(file_name, 0, max_file_bytes);
   if (!text && text.error().kind == disk::IoErrorKind::not_found) return {};
   if (!text) return std::unexpected(text.error().what);
@@ -58,16 +69,59 @@ std::expected<void, std::string> PeerDisks::open(const NodeOptions& options) {
                          "its original data folder, then delete that file");
 }
 
-bool PeerDisks::differs(core::NodeId peer, core::DiskId disk) const {
-  const auto known = disks_.find(peer);
-  return known != disks_.end() && known->second != disk;
+void PeerDisks::set_peers(const std::vector<core::Peer>& peers) {
+  peers_.clear();
+  for (const core::Peer& peer : peers) peers_.insert(peer.id);
 }
 
-disk::IoResult<void> PeerDisks::record(core::NodeId peer, core::DiskId disk) {
-  if (!files_ || !disks_.emplace(peer, disk).second) return {};
-  auto saved = replace_file(*files_, disks_);
-  if (!saved) disks_.erase(peer);
-  return saved;
+std::vector<core::NodeId> PeerDisks::awaited() const {
+  std::vector<core::NodeId> missing;
+  if (!is_new_) return missing;
+  for (const core::NodeId peer : peers_) {
+    if (!disks_.contains(peer)) missing.push_back(peer);
+  }
+  return missing;
+}
+
+std::optional<std::vector<NodeDisk>> PeerDisks::recorded() const {
+  if (disks_.empty()) return {};
+  std::vector<NodeDisk> all;
+  for (const auto& [peer, disk] : disks_) all.push_back({peer, disk});
+  return all;
+}
+
+std::optional<core::Objection> PeerDisks::objection_to(const Hello& hello, core::DiskId own) const {
+  const auto differs = [&](const NodeDisk& theirs) {
+    if (theirs.node == hello.to) return theirs.disk != own;
+    const auto known = disks_.find(theirs.node);
+    return known != disks_.end() && known->second != theirs.disk;
+  };
+  if (differs({hello.from, hello.badge.disk})) return core::Objection::other_disk;
+  const bool disagrees = is_new_ && hello.disks && std::ranges::any_of(*hello.disks, differs);
+  return disagrees ? std::optional(core::Objection::other_cluster) : std::nullopt;
+}
+
+disk::IoResult<void> PeerDisks::record(const Hello& hello) {
+  if (!files_ || !peers_.contains(hello.from)) return {};
+  Disks merged = disks_;
+  merged.emplace(hello.from, hello.badge.disk);
+  if (is_new_ && hello.disks) {
+    for (const NodeDisk& theirs : *hello.disks) {
+      if (peers_.contains(theirs.node)) merged.emplace(theirs.node, theirs.disk);
+    }
+  }
+  if (merged != disks_) {
+    if (auto saved = replace_file(*files_, merged); !saved) return saved;
+    disks_ = std::move(merged);
+  }
+  if (!is_new_ || !awaited().empty()) return {};
+  is_new_ = false;
+  return files_->remove(marker_name);  // a crash may undo this, but then no peer is awaited
+}
+
+disk::IoResult<void> PeerDisks::check_folder() {
+  if (awaited().empty()) return {};
+  return files_->sync(marker_name);
 }
 
 }  // namespace net

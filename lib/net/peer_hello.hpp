@@ -12,7 +12,9 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
+#include <vector>
 
 #include "core/contract.hpp"
 #include "wire/contract.hpp"
@@ -22,6 +24,16 @@ namespace net {
 
 enum class PeerFrame : std::uint16_t { hello = 1, message = 2 };
 
+struct NodeDisk {
+  core::NodeId node;
+  core::DiskId disk;
+};
+
+constexpr auto describe(wire::Type<NodeDisk>) {
+  return wire::record<2>("node_disk", wire::field<1>("node", &NodeDisk::node),
+                         wire::field<2>("disk", &NodeDisk::disk));
+}
+
 /// The first frame of a connection: who speaks, to whom, about what.
 struct Hello {
   std::string cluster;
@@ -30,13 +42,15 @@ struct Hello {
   core::Lane lane = core::Lane::control;
   std::uint16_t port = 0;  // where its sender takes connections; 0: it wants none for an answer
   core::Badge badge = {};
+  std::optional<std::vector<NodeDisk>> disks = {};  // that its sender has recorded: peer_disks.hpp
 };
 
 constexpr auto describe(wire::Type<Hello>) {
   return wire::record<1>("hello", wire::field<1>("cluster", &Hello::cluster),
                          wire::field<2>("from", &Hello::from), wire::field<3>("to", &Hello::to),
                          wire::field<4>("lane", &Hello::lane), wire::field<5>("port", &Hello::port),
-                         wire::field<6>("badge", &Hello::badge));
+                         wire::field<6>("badge", &Hello::badge),
+                         wire::field<7>("disks", &Hello::disks));
 }
 
 }  // namespace net

@@ -104,6 +104,7 @@ class PeerReceiver : public std::enable_shared_from_this<PeerReceiver> {
     }
     // What this node goes by may have changed since the hello.
     if (const auto why = links_->driver_.objection(link_->first, badge_)) return turn_away(*why);
+    if (!links_->disks_.awaited().empty()) return true;
     if (is_control() && !is_stopping_) links_->unavailable_.erase(link_->first);
     ++links_->counts_.received;
     links_->bytes_received_ += frame.payload.size();
@@ -125,6 +126,7 @@ class PeerReceiver : public std::enable_shared_from_this<PeerReceiver> {
       return refuse("it changed its node ID or lane");
     }
     if (const auto why = objection_to(*hello)) return turn_away(*why);
+    record_disks(*hello);  // after an error, the next heartbeat tries again
     if (withdraws_port) is_stopping_ = true;
     if (is_control()) links_->on_hello(hello->from, false, withdraws_port);
     // A caller that was beyond max_callers gets a place as soon as there is one.
@@ -156,14 +158,17 @@ class PeerReceiver : public std::enable_shared_from_this<PeerReceiver> {
     if (now - since_ > timeout) turn_away(*why);
   }
 
+  bool record_disks(const Hello& hello) {
+    const auto saved = links_->disks_.record(hello);
+    if (saved) return true;
+    links_->tell("cannot admit " + sender() +
+                 " until its disk's ID is saved: " + saved.error().what);
+    return false;
+  }
+
   /// The connection stays undecided for as long as its disk's ID cannot be saved.
   void admit() {
-    if (links_->peers_.contains(first_->from)) {
-      if (const auto saved = links_->disks_.record(first_->from, badge_.disk); !saved) {
-        return links_->tell("cannot admit " + sender() +
-                            " until its disk's ID is saved: " + saved.error().what);
-      }
-    }
+    if (!record_disks(*first_)) return;
     link_.emplace(first_->from, first_->lane);
     if (is_control()) links_->on_hello(first_->from, true, false);
     links_->end_others(*this);
@@ -200,7 +205,8 @@ class PeerReceiver : public std::enable_shared_from_this<PeerReceiver> {
     if (hello.cluster != own.cluster) return core::Objection::other_name;
     if (hello.to != own.node) return core::Objection::other_node;
     if (hello.from == own.node) return core::Objection::same_number;
-    if (links_->disks_.differs(hello.from, hello.badge.disk)) return core::Objection::other_disk;
+    if (const auto why = links_->disks_.objection_to(hello, links_->driver_.badge().disk))
+      return why;
     return links_->driver_.objection(hello.from, hello.badge);
   }
 
@@ -295,9 +301,9 @@ PeerLinks::PeerLinks(boost::asio::io_context& io, const NodeOptions& options, Dr
 
 PeerLinks::~PeerLinks() { close(); }
 
-std::expected<void, std::string> PeerLinks::listen() {
+std::expected<void, std::string> PeerLinks::listen(bool has_writes) {
   auto opened = port_.open(*options_.peers);
-  if (opened) opened = disks_.open(options_);
+  if (opened) opened = disks_.open(options_, has_writes);
   if (opened) port_.accept();
   return opened;
 }
@@ -344,6 +350,7 @@ void PeerLinks::end_others(const PeerReceiver& newest) {
 void PeerLinks::set_peers(const std::vector<core::Peer>& peers) {
   peers_.clear();
   for (const core::Peer& peer : peers) peers_[peer.id].push_back(peer.address);
+  disks_.set_peers(peers);
   connect_to_all();
 }
 
@@ -427,6 +434,17 @@ bool PeerLinks::lacks_compatible_majority(SteadyTime now) const {
     if (is_connected(id) && !versions_.differs(id, now)) ++compatible;
   }
   return 2 * compatible <= peers_.size() + 1;
+}
+
+std::optional<NotReady> PeerLinks::awaits_peers() const {
+  std::string names;
+  for (const core::NodeId id : disks_.awaited())
+    names += (names.empty() ? "" : " and ") + name_of(id);
+  if (names.empty()) return {};
+  return NotReady{"bootstrapping",
+                  "This node is waiting for " + names +
+                      ", because its data folder is new, and a new cluster needs every node. If "
+                      "the cluster already exists, restart this node with its original folder."};
 }
 
 /// To peers, and to callers that are none.

@@ -47,7 +47,8 @@ class PeerLinks {
   PeerLinks& operator=(const PeerLinks&) = delete;
   ~PeerLinks();
 
-  std::expected<void, std::string> listen();
+  /// `has_writes`: whether the core has ever written to the data folder.
+  std::expected<void, std::string> listen(bool has_writes);
   /// 0 when this node takes no connections from peers.
   std::uint16_t port() const { return port_.number(); }
 
@@ -71,6 +72,10 @@ class PeerLinks {
   /// Whether an incompatible version was seen, and this node and the compatible peers that are
   /// connected are no majority. So one upgraded node does not take the others out of service.
   bool lacks_compatible_majority(SteadyTime now) const;
+
+  /// Set while the data folder is new, which means that peers' messages are dropped.
+  std::optional<NotReady> awaits_peers() const;
+  disk::IoResult<void> check_folder() { return disks_.check_folder(); }
 
   /// Tells the peers that this node is stopping: see peer_hello.hpp.
   void announce_stop();

@@ -131,10 +131,10 @@ class PeerSender : public std::enable_shared_from_this<PeerSender> {
     if (state_ != State::connected) return;
     greeted_at_ = std::chrono::steady_clock::now();
     const bool hides_port = only_answers_ || links_->has_announced_stop_;
-    wire::append_framed(
-        writer_.queue(), static_cast<std::uint16_t>(PeerFrame::hello),
-        Hello{links_->options_.cluster, links_->options_.node, peer_, lane_,
-              hides_port ? std::uint16_t{0} : links_->port(), links_->driver_.badge()});
+    wire::append_framed(writer_.queue(), static_cast<std::uint16_t>(PeerFrame::hello),
+                        Hello{links_->options_.cluster, links_->options_.node, peer_, lane_,
+                              hides_port ? std::uint16_t{0} : links_->port(),
+                              links_->driver_.badge(), links_->disks_.recorded()});
   }
 
   void flush() {

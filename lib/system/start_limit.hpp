@@ -13,6 +13,7 @@
 #include "child/start_size.hpp"
 #include "net/limits.hpp"
 #include "net/program.hpp"
+#include "system/write_numbers.hpp"
 
 namespace sys {
 
@@ -39,7 +40,10 @@ class StartLimited : public Core {
 
   void step(const core::Now& now, const core::Input<P>& input, core::Ready<P>& ready) noexcept {
     if (!has_disk_) return Core::step(now, input, ready);
-    if (const auto* start = std::get_if<core::Start<P>>(&input)) size_.on_start(start->recovered);
+    if (const auto* start = std::get_if<core::Start<P>>(&input)) {
+      size_.on_start(start->recovered);
+      numbers_.on_start(start->recovered);
+    }
     if (const auto* done = std::get_if<core::Persisted>(&input)) size_.on_persisted(*done);
     const std::uint64_t before = size_.bytes();
     if (before >= max_start_bytes && Reject(input, ready)) {
@@ -47,7 +51,10 @@ class StartLimited : public Core {
     }
     const std::size_t first = ready.writes.size();
     Core::step(now, input, ready);
-    for (std::size_t i = first; i < ready.writes.size(); ++i) size_.on_write(ready.writes[i]);
+    for (std::size_t i = first; i < ready.writes.size(); ++i) {
+      numbers_.on_write(ready.writes[i]);
+      size_.on_write(ready.writes[i]);
+    }
     if (size_.bytes() <= before || size_.bytes() <= max_start_bytes / 4 * 5) return;
     net::log_error("stopping before a write that exceeds the reserve: " + start_limit_advice());
     std::_Exit(1);
@@ -57,6 +64,7 @@ class StartLimited : public Core {
 
  private:
   child::StartSize<P> size_;
+  WriteNumbers<P> numbers_;
 };
 
 /// Adds the limit to the metrics, and to the response for a full disk.

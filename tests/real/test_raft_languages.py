@@ -148,6 +148,37 @@ class LostDisk(ClusterTest):
         self.assertEqual(status, 1)
         self.assertIn("peer-disks is damaged", output)
 
+    def test_a_new_cluster_needs_every_node_and_two_new_folders_form_no_second_one(self):
+        cluster = self.cluster(3, "--core", python())
+        cluster.put_until_done(cluster.running[1], "seat", b"ann")
+        wait_for(lambda: not list(self.folder.glob("node-*/awaits-peers")), "all to meet")
+        for number in (1, 2):
+            cluster.kill(number)
+            shutil.rmtree(self.folder / f"node-{number}")
+        for _ in range(2):  # the second time, their cores have written
+            for node in [cluster.start(number) for number in (1, 2)]:
+                node.wait_for_line("not ready: This node is waiting for .*node 3")
+                self.assertEqual((node.ask("GET", "/ready")[0], node.get_once("seat")), (503, 503))
+            cluster.kill(1)
+            cluster.kill(2)
+        first = cluster.start(1)
+        shutil.rmtree(self.folder / "node-3")
+        cluster.running[3].wait_for_line("has been deleted")
+        cluster.kill(3)
+        cluster.start(3)  # it gets the ID of node 2 from node 1
+        cluster.put_until_done(first, "seat", b"bob")
+
+    def test_a_folder_with_writes_but_no_disk_ids_needs_only_a_majority(self):
+        cluster = self.cluster(3, "--core", python())
+        cluster.put_until_done(cluster.running[1], "seat", b"ann")
+        for node in cluster.nodes():
+            self.assertEqual(node.get("seat"), b"ann")
+        cluster.kill_all()
+        for file in self.folder.glob("node-*/peer-disks"):
+            file.unlink()
+        cluster.start(1)
+        self.assertEqual(cluster.start(2).get("seat"), b"ann")
+
 
 class InTypeScript(InPython):
     core = staticmethod(typescript)

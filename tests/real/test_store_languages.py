@@ -79,21 +79,43 @@ class Dashboard(test_store.StoreTest):
         self.assertEqual(self.nodes[1].ask("GET", "/ready")[0], 503)
 
 
-class LostDisk(test_store.StoreTest):
-    flags = ("--core", f"'{sys.executable}' -B '{test_store.EXAMPLE}/stages/4-quorum/store.py'")
-
-    def test_a_node_with_a_new_folder_is_refused_until_a_new_cluster_starts(self):
+class LostDiskTest(test_store.StoreTest):
+    def lose_a_disk(self):
         self.nodes[3].put_until_done("alps", "lake.jpg", "?level=all")
         for number in test_store.NUMBERS:
             self.kill(number)
         shutil.rmtree(self.folder / "2")
         self.start_node(2)
         self.start_node(3)
+
+
+class LostDiskOfACompleteNode(LostDiskTest):
+    flags = ("--core", f"'{sys.executable}' -B '{test_store.EXAMPLE}/node.py'")
+
+    def test_a_new_folder_is_refused_until_a_new_cluster_starts(self):
+        self.lose_a_disk()
         self.nodes[3].wait_for_line("refused node 2.*--new-cluster")
+        self.kill(2)
+        self.kill(3)
+        for number in test_store.NUMBERS:
+            self.start_node(number, "--new-cluster")
+        wait_for(lambda: self.nodes[2].get("alps") == b"lake.jpg", "a quorum read")
+
+
+class LostDiskOfAStage(LostDiskTest):
+    flags = ("--core", f"'{sys.executable}' -B '{test_store.EXAMPLE}/stages/4-quorum/store.py'")
+
+    def test_a_stage_refuses_a_new_folder_and_the_flag_for_a_new_cluster(self):
+        self.lose_a_disk()
+        self.nodes[3].wait_for_line("refused node 2.*original data folder")
+        self.assertFalse(self.nodes[3].said("--new-cluster"))
         self.assertEqual(self.nodes[3].get("alps"), "too_old")
         self.kill(3)
-        self.start_node(3, "--new-cluster")
-        wait_for(lambda: self.nodes[2].get("alps") == b"lake.jpg", "a quorum read")
+        files = {file: file.read_bytes() for file in (self.folder / "3").iterdir() if file.is_file()}
+        status, output = self.run_to_end(test_store.NODE, "--data-dir", self.folder / "3", "--new-cluster", *self.flags)
+        self.assertEqual(status, 1)
+        self.assertIn("does not support --new-cluster", output)
+        self.assertEqual([file for file, content in files.items() if file.read_bytes() != content], [])
 
 
 class InMemory(RealTest):
@@ -124,6 +146,7 @@ class FixedLeader(test_store.StoreTest):
 
     def wait_for_leader(self, number):
         """Only a write shows the leader."""
+        wait_for(lambda: all(node.ask("GET", "/ready")[0] == 200 for node in self.nodes.values()), "all to meet")
 
     def test_a_stage_without_heartbeats_shows_its_leader_with_a_write(self):
         view = self.nodes[1].cluster()

@@ -187,8 +187,8 @@ class Peers {
                " MiB. The sender must split its data into smaller messages. In Raft, use batch.");
   }
 
-  /// Returns false to close the connection. A node that still waits for an ID does so after a hello,
-  /// so its peer reconnects and says what it has learned since. A peer that is not admitted stays
+  /// Returns false to close the connection. A node that waits for an ID does so after a hello, so
+  /// its peer reconnects and says what it has learned since. A peer that is not admitted stays
   /// connected, because it would only reconnect.
   bool handle(const wire::Frame& frame, bool& is_admitted) {
     if (frame.kind == hello_frame) {

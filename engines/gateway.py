@@ -29,15 +29,16 @@ jetstream = connection.jetstream(timeout=TIMEOUT_S)
 class Problem(Exception):
     """An error response in the format of the course's own servers."""
 
-    def __init__(self, status: int, reason: str, detail: str, outcome: str = "not_done") -> None:
+    def __init__(self, status: int, reason: str, detail: str, outcome: str = "not_done", **more: str) -> None:
         super().__init__(detail)
         self.status = status
         self.reason = reason
         self.outcome = outcome
+        self.more = more
 
     def response(self) -> web.Response:
         body = {"type": "about:blank", "title": HTTPStatus(self.status).phrase, "status": self.status}
-        body |= {"detail": str(self), "reason": self.reason, "outcome": self.outcome}
+        body |= {"detail": str(self), "reason": self.reason, "outcome": self.outcome, **self.more}
         headers = {"Retry-After": "1"} if self.status in (429, 503) else {}
         return web.Response(
             status=self.status, text=json.dumps(body) + "\n", content_type="application/problem+json", headers=headers

@@ -5,6 +5,7 @@ stream, and NATS gets the ack after that.
 """
 
 import asyncio
+import hashlib
 from weakref import WeakValueDictionary
 
 import gateway
@@ -19,6 +20,7 @@ from nats.js.errors import APIError, NotFoundError
 CONSUMER = "workers"
 COMPLETED = "completed"  # one stream for all queues
 COMPLETED_KEPT_S = 3600
+HASH_HEADER = "Payload-Hash"  # of a record there; a record without it matches any payload
 LEASE_S = 5
 MAX_ATTEMPTS = 5
 MAX_LENGTH = 100_000
@@ -99,6 +101,17 @@ async def append(stream: str, payload: bytes, subject: str | None = None) -> int
         raise
 
 
+def hash_of(payload: bytes) -> str:
+    return hashlib.blake2b(payload, digest_size=8).hexdigest()
+
+
+def repeat_of(task: int, key: str, is_same_payload: bool) -> int:
+    if is_same_payload:
+        return task
+    detail = "This idempotency key was already used with another payload; use a new key for a new task."
+    raise Problem(422, "key_reused", f"{detail} Nothing was changed.", idempotency_key=key, id=str(task))
+
+
 async def enqueue(stream: str, payload: bytes, key: str | None) -> int:
     """Returns the task's ID once a majority has it."""
     await open_stream(stream, may_create=True)
@@ -108,9 +121,10 @@ async def enqueue(stream: str, payload: bytes, key: str | None) -> int:
     async with asyncio.timeout(ENQUEUE_TIMEOUT_S), key_locks.setdefault(subject, asyncio.Lock()):
         # A task is deleted only after its record is written, so in this order one of the reads finds a known key.
         if (stored := await streams.find(stream, subject)) and stored.seq:
-            return stored.seq
+            return repeat_of(stored.seq, key, stored.data == payload)
         if (record := await streams.find(COMPLETED, f"{COMPLETED}.{subject}")) and record.data:
-            return int(record.data)
+            known_hash = (record.headers or {}).get(HASH_HEADER)
+            return repeat_of(int(record.data), key, known_hash in (None, hash_of(payload)))
         return await append(stream, payload, subject)
 
 
@@ -144,5 +158,6 @@ async def extend(task: Msg) -> None:
 async def complete(task: Msg) -> None:
     """Returns once a majority has the ack."""
     if task.subject != task.metadata.stream:  # it has a key
-        await jetstream.publish(f"{COMPLETED}.{task.subject}", b"%d" % task.metadata.sequence.stream)
+        await jetstream.publish(f"{COMPLETED}.{task.subject}", b"%d" % task.metadata.sequence.stream,
+                                headers={HASH_HEADER: hash_of(task.data)})
     await connection.request(task.reply, Msg.Ack.Ack, gateway.TIMEOUT_S)

@@ -423,11 +423,18 @@ class _Upload:
     has_keys: bool = True  # whether any new task of its request has a key
     delay_ms: int = 0
     max_attempts: int = 0
+    payload_hash: str | None = None  # a key that was stored without one matches any payload
 
     def likeness(self, record: Json) -> int:
         """Tells apart the tasks of one request that have the same payload."""
         attempts = 2 if self.max_attempts == record["max_attempts"] else self.max_attempts == 0  # 0 is the default
         return 3 * int(self.delay_ms == record["delay_ms"]) + attempts
+
+
+def _hash_of(payload: str) -> str:
+    """Logs store this, so it must equal hash_of in core/messages.hpp."""
+    number = int.from_bytes(b"\1" + base64.b64decode(payload))
+    return str(number % 3_266_489_917 << 32 | number % 2_654_435_761)
 
 
 class _Keys:
@@ -486,7 +493,8 @@ class _Keys:
             for record in write["records"]:
                 if record["type"] == "key_used":
                     name = record["queue"], record["key"]
-                    self.known[name] = _Upload(*name, int(record["at"]), record["task"], self.durable)
+                    self.known[name] = _Upload(*name, int(record["at"]), record["task"], self.durable,
+                                               payload_hash=record.get("payload_hash"))
                 elif record["type"] == "keys_forgotten":
                     for _ in range(int(record["count"])):
                         self.known.popitem(last=False)
@@ -501,6 +509,8 @@ class _Keys:
         repeats = [self.known[name] for name in names if name in self.known]
         if any(upload.mark or upload.write > self.durable for upload in repeats):
             return self.held.append(request)
+        if reused := self.reused_key(queue, command["tasks"]):
+            return self.core.reply(request, {"type": "refused", "reason": "key_reused", **reused})
         has_keys = len(names) > len(repeats)
         if has_keys and len(self.known) + len(names) - len(repeats) > self.core.config["max_keys"]:
             return self.core.reply(request, {"type": "refused", "reason": "too_many_keys"})
@@ -510,6 +520,18 @@ class _Keys:
             contested |= contents
             return self.held.append(request)
         self.pass_on(request, command, has_keys)
+
+    def reused_key(self, queue: str, tasks: list[Json]) -> Json | None:
+        """A key belongs to the first payload that came with it, in this request or an earlier one."""
+        payloads: dict[str, str] = {}
+        for task in tasks:
+            key, payload = task["key"], task["payload"]
+            if first := self.known.get((queue, key)):
+                if first.payload_hash not in (None, _hash_of(payload)):
+                    return {"key": key, "task": first.task}
+            elif key and payloads.setdefault(key, payload) != payload:
+                return {"key": key}
+        return None
 
     def expire(self) -> None:
         while oldest := next(iter(self.known.values()), None):
@@ -527,6 +549,7 @@ class _Keys:
                 new.append(upload)
                 tasks.append(task)
                 if upload.key:
+                    upload.payload_hash = _hash_of(task["payload"])
                     self.known[queue, upload.key] = upload
             uploads.append(upload)
         self.unanswered[Caller(request["session"], request["request"])] = uploads, new
@@ -567,7 +590,7 @@ class _Keys:
             if upload.key:
                 self.known.move_to_end((upload.queue, upload.key))
                 keys.append({"type": "key_used", "queue": upload.queue, "key": upload.key, "task": upload.task,
-                             "at": str(upload.at)})
+                             "at": str(upload.at), "payload_hash": upload.payload_hash})
         if keys and self.expired:
             keys.insert(0, {"type": "keys_forgotten", "count": str(self.expired)})
             self.expired = 0

@@ -115,8 +115,14 @@ class QueueApi(Conformance):
         def enqueue(key):
             return self.ask(self.TASKS, b'{"tasks": [{"payload": %s}]}' % payload, {"Idempotency-Key": key})
 
+        def check_another_payload():
+            status, answer = self.ask(self.TASKS, {"payload": 1, "idempotency_key": "wren"})
+            facts = [json.loads(answer).get(name) for name in ("reason", "idempotency_key", "id")]
+            self.expect("a key with another payload", [status, *facts], [422, "key_reused", "wren", "1"])
+
         with ThreadPoolExecutor() as pool:
             self.expect("one key at once", list(pool.map(enqueue, ["wren", '"wren"'] * 3)), [first] * 6)
+        check_another_payload()
         self.assertIn(payload, self.ask(self.LEASES, {"worker": "ann", "wait_ms": 30_000, "visibility_ms": 5000})[1])
         for verb in ("ack", "nack", "extend"):
             for task, lease, ours in [
@@ -141,6 +147,7 @@ class QueueApi(Conformance):
         ]:
             self.http(f"{self.TASKS}/1/{verb}", {"lease": task["lease"], **more}, ours)
         self.expect("the key of a completed task", enqueue("wren"), first)
+        check_another_payload()
 
     def check_features(self):
         other = json.loads(self.ask("POST /queues/other/tasks", {"payload": 1, "idempotency_key": "wren"})[1])

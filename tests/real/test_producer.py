@@ -35,6 +35,15 @@ class Producers(RealTest):
         self.assertEqual(status, 1)
         self.assertIn("tasks.jsonl: this is UTF-16; save the file as UTF-8", words)
 
+    def test_a_rerun_adds_appended_lines_and_stops_at_a_changed_line(self):
+        broker, file = self.broker(), self.folder / "tasks.jsonl"
+        for content, expected in (("1\n2\n", 0), ("1\n2\n3\n", 0), ("1\n\n9\n2\n3\n", 1)):
+            file.write_text(content)
+            status, words = self.produce(broker, "--payload-file", file, "--key-prefix", "import", "--batch", 4)
+            self.assertEqual(status, expected, words)
+        self.assertIn("tasks.jsonl, line 3: an earlier run used the key import-2", words)
+        self.assertEqual(self.payloads(broker), [1, 2, 3])
+
     def test_with_a_count_the_lines_are_sent_in_turn(self):
         broker = self.broker()
         file = self.folder / "tasks.jsonl"

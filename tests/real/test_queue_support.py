@@ -47,7 +47,9 @@ class SupportTests:
         return {one["session"]: one["result"].get("reason") or one["result"]["tasks"] for one in ready["replies"]}
 
     def enqueue(self, session, *keys):
-        tasks = [{"payload": "", "delay_ms": 0, "max_attempts": 0, "key": key} for key in keys]
+        """A key may be followed by a colon and a payload in base64."""
+        tasks = [{"payload": payload, "delay_ms": 0, "max_attempts": 0, "key": key}
+                 for key, _, payload in (one.partition(":") for one in keys)]
         command = {"type": "enqueue", "queue": "mail", "tasks": tasks}
         return self.tell({"type": "request", "session": session, "request": "1", "command": command})
 
@@ -65,6 +67,42 @@ class SupportTests:
         [write] = self.log
         self.assertEqual([record["type"] for record in write["records"]], ["task_enqueued", "key_used"])
         self.assertEqual(self.sync(), {"3": ["1"]})
+
+    def test_a_key_with_another_payload_is_rejected_unless_it_was_stored_without_a_hash(self):
+        self.start_core()
+        self.assertEqual([self.enqueue("1", "owl:AAAA"), self.enqueue("2", "wren", "owl:AAAB")], [{}, {}])
+        self.assertEqual(self.sync(), {"1": ["1"], "2": "key_reused"})
+        self.assertEqual([self.stored("wren:AAAA", "wren:AAAB"), len(self.log)], ["key_reused", 1])
+        del self.log[0]["records"][1]["payload_hash"]
+        self.start_core(self.log)
+        self.assertEqual(self.stored("owl:AAAB"), ["1"])
+
+    def test_this_core_and_the_full_broker_compare_each_others_keys(self):
+        def enqueue(key, payload):
+            body = f'{{"payload": {payload}, "idempotency_key": "{key}"}}'.encode()
+            status, _, answer = broker.ask("POST", "/queues/mail/tasks", body)
+            return status, json.loads(answer).get("id") or json.loads(answer)["ids"][0]
+
+        payloads = ["1.0", '"é"', '{"a":  1e2}', f'"{"x" * 60_000}"', "[1,2]", "[1, 2]"]
+        for count, flags in ((2, ()), (4, ("--core", self.command)), (6, ()), (6, ("--core", self.command))):
+            broker = self.broker("--data-dir", self.folder, *flags)
+            for number, payload in enumerate(payloads[:count], 1):
+                self.assertEqual(enqueue(number, payload), (201, str(number)))
+                self.assertEqual(enqueue(number, "1"), (422, str(number)))
+            broker.kill()
+
+    def test_a_core_that_does_not_replay_its_log_is_stopped_with_an_explanation(self):
+        mine = shutil.copytree(EXAMPLE / "stages/4-log", self.folder / "mine")
+        shutil.copy(EXAMPLE / "package.json", mine)
+        for file in (mine / "queue.py", mine / "queue.ts"):
+            file.write_text(re.sub(r"on_start\(|onStart\(", "unused(", file.read_text()))
+        flags = ("--data-dir", self.folder / "data", "--core", core(self.language, mine))
+        broker = self.broker(*flags)
+        broker.enqueue()
+        broker.kill()
+        broker = self.broker(*flags)
+        self.assertRaises(OSError, broker.enqueue)
+        broker.wait_for_line("gave a write the number 1 instead of 2")
 
     def test_tasks_without_keys_are_never_repeats(self):
         self.start_core()

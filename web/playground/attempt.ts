@@ -55,8 +55,10 @@ export function withSolution(scenario: Scenario): Attempt {
 export async function outcomeOf(simulate: Simulate, scenario: Scenario, attempt: Attempt): Promise<Outcome> {
   const { tab, stage, lines, endMs } = attempt;
   if (lines.length > MAX_LINES) throw new Error(`A plan has at most ${MAX_LINES} lines. Undo, or start over.`);
-  const recording = await record(simulate, { ...versionOf(scenario, tab), durationMs: endMs }, stage, lines);
   const { challenge, steps = [], startMs, fix } = scenario;
+  const version = versionOf(scenario, tab);
+  const options = (stage === fix?.stage && fix.options) || version.options;
+  const recording = await record(simulate, { ...version, options, durationMs: endMs }, stage, lines);
   const given = opening(scenario, tab).lines;
   const goal = challenge?.goal ?? (stage === fix?.stage ? steps.at(-1)?.[3] : undefined);
   const shown = goal && firstShown(goal, recording, challenge ? 0 : startMs * 1000);

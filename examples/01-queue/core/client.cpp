@@ -218,7 +218,8 @@ void Client::on_produced(const core::Now& now, const Outstanding& outstanding,
   const Refused* refused = std::get_if<Refused>(&*answer);
   const Refusal reason = refused != nullptr ? refused->reason : Refusal::bad_request;
   if (!may_pass(reason)) {
-    ready.outcomes.push_back(NotProduced{produce.number, reason});
+    ready.outcomes.push_back(
+        NotProduced{produce.number, reason, refused != nullptr ? refused->key : std::nullopt});
     return;
   }
   ready.outcomes.push_back(Delayed{produce.number, reason});

@@ -37,7 +37,8 @@ constexpr auto describe(wire::Type<Produced>) {
 
 constexpr auto describe(wire::Type<NotProduced>) {
   return wire::record<91>("not_produced", wire::field<1>("number", &NotProduced::number),
-                          wire::field<2>("reason", &NotProduced::reason));
+                          wire::field<2>("reason", &NotProduced::reason),
+                          wire::field<3>("key", &NotProduced::key));
 }
 
 constexpr auto describe(wire::Type<Delayed>) {

@@ -12,6 +12,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <variant>
 #include <vector>
 
@@ -212,12 +213,15 @@ enum class Refusal : std::uint8_t {
   too_many_keys,     // that must be remembered
   not_failed,        // the task is no dead letter
   no_room,           // on the disk
+  key_reused,        // with another payload
 };
 
 /// Nothing was changed.
 struct Refused {
   Refusal reason = Refusal::bad_request;
   std::optional<std::uint32_t> retry_after_ms = {};  // if the broker knows when there will be room
+  std::optional<std::string> key = {};               // the one that was reused
+  std::optional<TaskId> task = {};  // that has this key; none if it is in the same request
 
   friend bool operator==(const Refused&, const Refused&) = default;
 };
@@ -324,12 +328,38 @@ struct TaskEnqueued {
   friend bool operator==(const TaskEnqueued&, const TaskEnqueued&) = default;
 };
 
+/// The byte 1 followed by the payload, read as one big-endian number, modulo two primes. Logs store
+/// it, and the Python and TypeScript support files compute the same value, so it must never change.
+inline std::uint64_t hash_of(const core::Bytes& payload) {
+  std::uint64_t high = 1;
+  std::uint64_t low = 1;
+  const auto append = [&](std::uint64_t digits, int bits) {
+    high = (high << bits | digits) % 3'266'489'917;
+    low = (low << bits | digits) % 2'654'435'761;
+  };
+  std::string_view rest = payload.view();
+  const auto byte = [&](std::size_t i) -> std::uint32_t {
+    return static_cast<unsigned char>(rest[i]);
+  };
+  for (; rest.size() >= 4; rest.remove_prefix(4)) {
+    append(byte(0) << 24 | byte(1) << 16 | byte(2) << 8 | byte(3), 32);
+  }
+  for (; !rest.empty(); rest.remove_prefix(1)) append(byte(0), 8);
+  return high << 32 | low;
+}
+
 /// The task was enqueued under this key: who sends the key again means the same task.
 struct KeyUsed {
   std::string queue;
   std::string key;
   TaskId task;
   core::UnixTime at;
+  std::optional<std::uint64_t> payload_hash = {};  // see hash_of()
+
+  /// A key that was stored without a hash matches any payload.
+  bool matches(const core::Bytes& payload) const {
+    return !payload_hash || *payload_hash == hash_of(payload);
+  }
 
   friend bool operator==(const KeyUsed&, const KeyUsed&) = default;
 };

@@ -69,7 +69,8 @@ constexpr auto describe(wire::Type<Refusal>) {
                            wire::value<10>("too_many_waiting", Refusal::too_many_waiting),
                            wire::value<11>("too_many_keys", Refusal::too_many_keys),
                            wire::value<12>("not_failed", Refusal::not_failed),
-                           wire::value<13>("no_room", Refusal::no_room));
+                           wire::value<13>("no_room", Refusal::no_room),
+                           wire::value<14>("key_reused", Refusal::key_reused));
 }
 
 constexpr auto describe(wire::Type<TaskState>) {
@@ -198,7 +199,9 @@ constexpr auto describe(wire::Type<Queues>) {
 
 constexpr auto describe(wire::Type<Refused>) {
   return wire::record<38>("refused", wire::field<1>("reason", &Refused::reason),
-                          wire::field<2>("retry_after_ms", &Refused::retry_after_ms));
+                          wire::field<2>("retry_after_ms", &Refused::retry_after_ms),
+                          wire::field<3>("key", &Refused::key),
+                          wire::field<4>("task", &Refused::task));
 }
 
 // ---- Records: 50 to 69 --------------------------------------------------------------------------
@@ -221,7 +224,8 @@ constexpr auto describe(wire::Type<TaskEnqueued>) {
 constexpr auto describe(wire::Type<KeyUsed>) {
   return wire::record<52>(
       "key_used", wire::field<1>("queue", &KeyUsed::queue), wire::field<2>("key", &KeyUsed::key),
-      wire::field<3>("task", &KeyUsed::task), wire::field<4>("at", &KeyUsed::at));
+      wire::field<3>("task", &KeyUsed::task), wire::field<4>("at", &KeyUsed::at),
+      wire::field<5>("payload_hash", &KeyUsed::payload_hash));
 }
 
 constexpr auto describe(wire::Type<KeysForgotten>) {

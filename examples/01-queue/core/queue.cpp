@@ -301,12 +301,14 @@ bool Queue::has_available(const std::string& queue) const {
 
 TaskId Queue::enqueue(const core::Now& now, const std::string& queue, const NewTask& task,
                       Decisions& out) {
-  if (const auto known = keys_.find(queue, task.key)) return *known;
+  if (const auto known = keys_.find(queue, task.key)) return known->task;
   const TaskId id = next_task_;
   const std::uint32_t max_attempts =
       task.max_attempts != 0 ? task.max_attempts : settings_of(queue).max_attempts;
   change(now, TaskEnqueued{id, queue, task.payload, now.wall, task.delay_ms, max_attempts, 0}, out);
-  if (!task.key.empty()) change(now, KeyUsed{queue, task.key, id, now.wall}, out);
+  if (!task.key.empty()) {
+    change(now, KeyUsed{queue, task.key, id, now.wall, hash_of(task.payload)}, out);
+  }
   return id;
 }
 

@@ -240,7 +240,7 @@ core::Violation Queue::check_keys() const {
     for (const KeyUsed& use : unpack(block)) {
       ++count;
       if (use.task >= next_task_) return about(use.task, "has a key, but was never enqueued");
-      if (keys_.find(use.queue, use.key) == use.task) continue;
+      if (keys_.find(use.queue, use.key) == use) continue;
       return about(use.task, "has an idempotency key that the index does not find");
     }
   }

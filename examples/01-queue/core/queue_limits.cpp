@@ -18,7 +18,16 @@ std::optional<Refused> Queue::refusal_of(const Enqueue& command) const {
   std::uint64_t keys = 0;
   for (const NewTask& task : command.tasks) {
     if (const auto reason = refusal_of(task)) return Refused{*reason};
-    if (keys_.find(command.queue, task.key)) continue;
+    if (const auto known = keys_.find(command.queue, task.key)) {
+      if (known->matches(task.payload)) continue;
+      return Refused{.reason = Refusal::key_reused, .key = task.key, .task = known->task};
+    }
+    if (!task.key.empty()) {
+      const NewTask& first = *std::ranges::find(command.tasks, task.key, &NewTask::key);
+      if (&first != &task && first.payload != task.payload) {
+        return Refused{.reason = Refusal::key_reused, .key = task.key};
+      }
+    }
     ++tasks;
     bytes += stored_size(task.payload);
     if (!task.key.empty()) ++keys;

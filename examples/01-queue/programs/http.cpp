@@ -40,6 +40,8 @@ unsigned status_of(Refusal reason) {
       return 409;
     case Refusal::payload_too_large:
       return 413;
+    case Refusal::key_reused:
+      return 422;
     case Refusal::queue_full:
     case Refusal::too_many_queues:
     case Refusal::too_many_leases:
@@ -105,6 +107,9 @@ std::string words_of(Refusal reason) {
       return "the task is not a dead letter; nothing was changed";
     case Refusal::no_room:
       return "the broker's disk is full; acks and nacks are still accepted";
+    case Refusal::key_reused:
+      return "this idempotency key was already used with another payload; nothing was changed; "
+             "use a new key for a new task";
   }
   return "";
 }
@@ -122,6 +127,16 @@ net::HttpResponse refused(Refusal reason, std::string_view detail,
 }
 
 net::HttpResponse refused(Refusal reason) { return refused(reason, words_of(reason)); }
+
+net::HttpResponse refused(const Refused& no) {
+  const std::string detail = words_of(no.reason);
+  if (!no.key) return refused(no.reason, detail, no.retry_after_ms.value_or(retry_after_ms));
+  const unsigned status = status_of(no.reason);
+  const net::TextMember reason{"reason", wire::name_of(no.reason)};
+  const net::TextMember key{"idempotency_key", *no.key};
+  if (!no.task) return net::problem(status, detail, {reason, key});
+  return net::problem(status, detail, {reason, key, {"id", text_of(*no.task)}});
+}
 
 std::unexpected<net::HttpResponse> bad_request(std::string_view detail) {
   return std::unexpected(refused(Refusal::bad_request, detail));
@@ -348,10 +363,7 @@ net::HttpResponse Api::response(const Result& result) const {
       core::Overloaded{
           [](const Enqueued& enqueued) { return net::json_response(201, json_of(enqueued)); },
           [](const Done&) { return api::no_content(); },
-          [](const Refused& no) {
-            return refused(no.reason, words_of(no.reason),
-                           no.retry_after_ms.value_or(retry_after_ms));
-          },
+          [](const Refused& no) { return refused(no); },
           [](const auto& shown) { return net::json_response(200, json_of(shown)); },
       },
       result);

@@ -271,8 +271,14 @@ QueueInfo queue_info_in(Answer& answer) {
   return info;
 }
 
-std::optional<Refusal> reason_in(std::string_view problem) {
-  return Answer::whole(problem).named<Refusal>("reason");
+std::optional<Refused> refusal_in(std::string_view problem) {
+  Answer answer = Answer::whole(problem);
+  const auto reason = answer.named<Refusal>("reason");
+  if (!reason) return {};
+  Refused refused{*reason};
+  if (answer.has("idempotency_key")) refused.key = answer.text("idempotency_key");
+  if (answer.has("id")) refused.task = answer.task("id");
+  return refused;
 }
 
 /// Nothing: no broker answers that command so.
@@ -361,7 +367,7 @@ std::expected<Result, core::CallError> ClientApi::result(const Command& command,
                                                          const net::HttpResponse& response) const {
   const auto unknown = std::unexpected(core::CallError::unknown);
   if (response.status >= 400) {
-    if (const auto reason = reason_in(response.body.view())) return Refused{*reason};
+    if (const auto refused = refusal_in(response.body.view())) return *refused;
     if (response.status == 413) return Refused{Refusal::payload_too_large};
     const bool not_taken = response.status < 500 && response.status != 408;
     if (not_taken) return Refused{Refusal::bad_request};

@@ -37,7 +37,8 @@ std::expected<Result, core::CallError> LoggingApi::result(const Command& command
     if (!has_reason || is_lease) warn_of_retry(cause_of(response));
     return parsed;
   }
-  // A rejected ack or an oversized payload concerns one task, and the core reports it.
+  // A rejected ack, an oversized payload or a reused key concerns one task. The core reports it.
+  if (refused != nullptr && refused->reason == Refusal::key_reused) return parsed;
   const bool is_enqueue = std::holds_alternative<Enqueue>(command);
   if (!parsed || is_lease || (is_enqueue && status != 413)) {
     net::log_error("giving up: " + cause_of(response));

@@ -70,8 +70,8 @@ paths:
       summary: Enqueue tasks atomically
       description: |
         If the response is lost, the tasks may or may not be stored. For an hour (--key-window-ms), a retry with
-        the same idempotency_key returns the original id. A single task may carry its key in the
-        Idempotency-Key header instead.
+        the same idempotency_key and the same payload returns the original id. A single task may carry its key
+        in the Idempotency-Key header instead.
       requestBody:
         required: true
         content:
@@ -111,6 +111,7 @@ paths:
         "400": {$ref: "#/components/responses/BadRequest"}
         "405": {$ref: "#/components/responses/OtherMethod"}
         "413": {$ref: "#/components/responses/TooLarge"}
+        "422": {$ref: "#/components/responses/KeyReused"}
         "429": {$ref: "#/components/responses/TooMany"}
         "507": {$ref: "#/components/responses/NoRoom"}
 
@@ -470,6 +471,9 @@ components:
     TooLarge:
       description: A payload exceeds 64 KiB, or the body exceeds 1 MiB. Nothing was changed.
       content: {application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}}
+    KeyReused:
+      description: An idempotency key was already used with another payload. No task of the request was stored.
+      content: {application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}}
     TooMany:
       description: A limit is reached. Nothing was changed; retry later.
       headers:
@@ -532,7 +536,7 @@ components:
           minimum: 1
           maximum: 100
         idempotency_key:
-          description: Retries with the same key store the task only once, even if their payloads differ.
+          description: Retries with the same key store the task only once. With other bytes as its payload, a key gets 422.
           type: string
           minLength: 1
           maxLength: 200
@@ -673,8 +677,12 @@ components:
           description: Absent if the request was rejected before it reached the queue.
           enum: [bad_name, bad_request, payload_too_large, no_such_queue, no_such_task,
                  stale_lease, queue_full, too_many_queues, too_many_leases, too_many_waiting,
-                 too_many_keys, not_failed, no_room, disk_full, disk_stalled, stopping, unknown,
-                 too_many_connections]
+                 too_many_keys, not_failed, no_room, key_reused, disk_full, disk_stalled, stopping,
+                 unknown, too_many_connections]
+        idempotency_key: {type: string, description: "For key_reused, the key."}
+        id:
+          description: For key_reused, the task that has the key. Absent if the key repeats within the request.
+          $ref: "#/components/schemas/TaskId"
         outcome:
           description: Whether the request may have taken effect. Not every problem has it.
           enum: [not_done, unknown]

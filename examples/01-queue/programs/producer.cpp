@@ -13,6 +13,7 @@
 #include "json_slices.hpp"
 #include "logging_api.hpp"
 #include "net/program.hpp"
+#include "net/text.hpp"
 #include "thumbnail.hpp"
 #include "wire/file_text.hpp"
 
@@ -38,6 +39,11 @@ struct Flags {
   std::string key_prefix;
 };
 
+struct Line {
+  std::uint64_t number = 0;
+  core::Bytes payload;
+};
+
 /// Advice for a line of the file that is not a JSON value.
 std::string advice_for(const std::string& line, bool is_first) {
   if (line.find('\r') < line.find_last_not_of(" \t\r")) {
@@ -49,10 +55,10 @@ std::string advice_for(const std::string& line, bool is_first) {
 }
 
 /// The lines of the file, each of which must be a JSON value.
-std::expected<std::vector<core::Bytes>, std::string> read_payloads(const std::string& file) {
+std::expected<std::vector<Line>, std::string> read_payloads(const std::string& file) {
   std::ifstream in(file);
   if (!in) return std::unexpected("cannot read " + file);
-  std::vector<core::Bytes> payloads;
+  std::vector<Line> payloads;
   std::string line;
   for (std::uint64_t number = 1; std::getline(in, line); ++number) {
     if (number == 1) {
@@ -66,7 +72,7 @@ std::expected<std::vector<core::Bytes>, std::string> read_payloads(const std::st
       return std::unexpected(file + ", line " + std::to_string(number) + ": " + value.error() +
                              ". " + advice_for(line, payloads.empty()));
     }
-    payloads.push_back(core::Bytes(std::string(*value)));
+    payloads.push_back({number, core::Bytes(std::string(*value))});
   }
   if (payloads.empty())
     return std::unexpected(file + " holds no tasks: expected one JSON value per line");
@@ -76,7 +82,7 @@ std::expected<std::vector<core::Bytes>, std::string> read_payloads(const std::st
 class Producer {
  public:
   /// Generates payloads if `payloads` is empty.
-  Producer(const Flags& flags, std::vector<core::Bytes> payloads)
+  Producer(const Flags& flags, std::vector<Line> payloads)
       : flags_(flags), payloads_(std::move(payloads)) {}
 
   void run_on(Host& host) {
@@ -105,6 +111,7 @@ class Producer {
               net::log_error("job " + std::to_string(not_produced.number) +
                              "  not stored: " + name_of(not_produced.reason) +
                              (is_large ? "; use smaller payloads or a smaller --batch" : ""));
+              if (not_produced.key) on_reused_key(*not_produced.key);
               has_failed_ = true;
               end_one();
             },
@@ -147,8 +154,23 @@ class Producer {
     const std::string number = std::to_string(++tasks_);
     if (!flags_.key_prefix.empty()) task.key = flags_.key_prefix + "-" + number;
     task.payload = payloads_.empty() ? queue::encode({"photo-" + number + ".jpg", 320, {}})
-                                     : payloads_[(tasks_ - 1) % payloads_.size()];
+                                     : line_of(tasks_).payload;
     return task;
+  }
+
+  const Line& line_of(std::uint64_t task) const { return payloads_[(task - 1) % payloads_.size()]; }
+
+  /// Stops, because after an inserted or deleted line, later lines would be lost or stored twice.
+  void on_reused_key(const std::string& key) {
+    const auto task = net::parse_number(key.substr(key.rfind('-') + 1));
+    std::string place;
+    if (task && !payloads_.empty()) {
+      place = flags_.payload_file + ", line " + std::to_string(line_of(*task).number) + ": ";
+    }
+    net::log_error(place + "an earlier run used the key " + key +
+                   " for another payload. Add new lines only at the end of a file, or send them "
+                   "with another --key-prefix");
+    if (!stopping_) stop_soon();
   }
 
   void tell_stored(queue::TaskId task) {
@@ -181,7 +203,7 @@ class Producer {
   }
 
   Flags flags_;
-  std::vector<core::Bytes> payloads_;
+  std::vector<Line> payloads_;
   Host* host_ = nullptr;
   std::uint64_t made_ = 0;    // jobs submitted, one request each
   std::uint64_t ended_ = 0;   // jobs finished
@@ -213,12 +235,13 @@ int main(int argc, char** argv) {
   program.add("--max-attempts", flags.max_attempts, {0, queue::Config{}.max_attempts},
               "Attempts before a task becomes a dead letter; 0: use the queue's setting");
   program.add("--key-prefix", flags.key_prefix,
-              "Use idempotency keys PREFIX-1, PREFIX-2, ..., so a rerun adds no duplicates",
+              "Use idempotency keys PREFIX-1, PREFIX-2, ..., so a rerun adds no duplicates. "
+              "A line that differs from the earlier run's is an error",
               queue::name_rule);
   if (const auto ended = program.parse(argc, argv)) return *ended;
 
   net::start_log();
-  std::vector<core::Bytes> payloads;
+  std::vector<Line> payloads;
   if (!flags.payload_file.empty()) {
     auto read = read_payloads(flags.payload_file);
     if (!read) return net::exit_code(std::unexpected(read.error()));

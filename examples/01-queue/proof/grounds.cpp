@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <map>
 #include <utility>
 
 namespace queue {
@@ -55,6 +56,7 @@ struct Grounds : Situation {
       bytes += stored_size(task.payload);
       keys += task.key.empty() ? 0 : 1;
     }
+    when(reused_key(one, log).has_value(), Refusal::key_reused);
     if (tasks == 0) return;
     stores_in(one.queue);
     when(log.is_full(one.queue, tasks) || bytes > config.max_stored_bytes, Refusal::queue_full);
@@ -124,6 +126,18 @@ std::uint32_t key_wait_ms(const Enqueue& command, const Situation& situation) {
   const core::Duration age = situation.now.wall - std::max(keys[0].at, keys[excess - 1].at);
   const auto age_ms = std::chrono::floor<std::chrono::milliseconds>(age).count();
   return static_cast<std::uint32_t>(situation.config.key_window_ms - age_ms);
+}
+
+std::optional<Refused> reused_key(const Enqueue& command, const LoggedState& log) {
+  std::map<std::string, core::Bytes> payloads;  // the first of each key
+  for (const NewTask& task : command.tasks) {
+    if (task.key.empty()) continue;
+    const auto known = log.task_of_key(command.queue, task.key);
+    payloads.emplace(task.key, known ? log.payload_of_key(command.queue, task.key) : task.payload);
+    if (payloads.at(task.key) != task.payload)
+      return Refused{Refusal::key_reused, {}, task.key, known};
+  }
+  return {};
 }
 
 std::optional<Refusal> problem_with(const LoggedState& log, core::Instant now,

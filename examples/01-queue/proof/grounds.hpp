@@ -24,6 +24,9 @@ std::set<Refusal> grounds_for(const Command& command, const Situation& situation
 /// For an enqueue with too many keys: when enough of the old ones will have expired.
 std::uint32_t key_wait_ms(const Enqueue& command, const Situation& situation);
 
+/// The rejection for the first task whose key already has another payload.
+std::optional<Refused> reused_key(const Enqueue& command, const LoggedState& log);
+
 /// Why the lease cannot be used now.
 std::optional<Refusal> problem_with(const LoggedState& log, core::Instant now,
                                     const std::string& queue, const Holding& held);

@@ -465,6 +465,7 @@ TEST(QueueHttp, SaysWhyWithAProblemDocument) {
       {Refusal::too_many_keys, 429, "a higher --max-keys or a shorter --key-window-ms"},
       {Refusal::not_failed, 409, "not a dead letter"},
       {Refusal::no_room, 507, "disk is full"},
+      {Refusal::key_reused, 422, "another payload"},
   };
   EXPECT_EQ(all.size(), wire::description<Refusal>.values.size());
   for (const Known& known : all) {

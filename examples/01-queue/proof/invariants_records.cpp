@@ -204,9 +204,10 @@ void Invariants::skip_known_keys(const Enqueue& command, Enqueued& reply) const 
 
 void Invariants::check_enqueued(const Record& record, const Enqueue& command, Enqueued& reply) {
   if (std::holds_alternative<KeyUsed>(record) && !reply.tasks.empty()) {
-    const std::string& key = command.tasks[reply.tasks.size() - 1].key;
-    if (key.empty()) broken("stored-once", "the broker logged a key for a task that has none");
-    return require_record(record, KeyUsed{command.queue, key, reply.tasks.back(), now_.wall});
+    const NewTask& task = command.tasks[reply.tasks.size() - 1];
+    if (task.key.empty()) broken("stored-once", "the broker logged a key for a task that has none");
+    return require_record(record, KeyUsed{command.queue, task.key, reply.tasks.back(), now_.wall,
+                                          hash_of(task.payload)});
   }
   skip_known_keys(command, reply);
   if (reply.tasks.size() == command.tasks.size()) {

@@ -111,6 +111,7 @@ void Invariants::check_reply(const Reply& reply) {
     const bool is_true = refused != nullptr && one->grounds.contains(refused->reason);
     const Refusal reason = is_true ? refused->reason : *one->grounds.begin();
     expected = Refused{reason, reason == Refusal::too_many_keys ? one->key_wait_ms : std::nullopt};
+    if (reason == Refusal::key_reused) expected = *one->reused;
   }
   if (reply.result != expected) {
     broken("told-as-it-is", "the reply to " + one->name() + " " +

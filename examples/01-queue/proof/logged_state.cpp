@@ -54,7 +54,7 @@ void LoggedState::apply(const core::Now& now, const Record& record) {
     open(set->queue).settings = set->settings;
   } else if (const auto* use = std::get_if<KeyUsed>(&record)) {
     keys.push_back(*use);
-    by_key_[use->queue][use->key] = use->task;
+    by_key_[use->queue][use->key] = {use->task, tasks.at(use->task).info.payload};
   } else if (const auto* forgotten = std::get_if<KeysForgotten>(&record)) {
     for (std::uint64_t i = 0; i < forgotten->count; ++i, keys.pop_front()) {
       by_key_[keys.front().queue].erase(keys.front().key);
@@ -162,7 +162,12 @@ std::optional<TaskId> LoggedState::task_of_key(const std::string& queue,
   const auto of_queue = by_key_.find(queue);
   if (of_queue == by_key_.end()) return {};
   const auto found = of_queue->second.find(key);
-  return found == of_queue->second.end() ? std::nullopt : std::optional(found->second);
+  return found == of_queue->second.end() ? std::nullopt : std::optional(found->second.task);
+}
+
+const core::Bytes& LoggedState::payload_of_key(const std::string& queue,
+                                               const std::string& key) const {
+  return by_key_.at(queue).at(key).payload;
 }
 
 Settings LoggedState::settings_of(const std::string& queue) const {

@@ -45,6 +45,8 @@ class LoggedState {
 
   const LoggedTask* find(TaskId id) const;
   std::optional<TaskId> task_of_key(const std::string& queue, const std::string& key) const;
+  /// Of the task that has this key, which must be known.
+  const core::Bytes& payload_of_key(const std::string& queue, const std::string& key) const;
   Settings settings_of(const std::string& queue) const;
   std::optional<TaskId> oldest_available(const std::string& queue, core::Instant now) const;
   /// The earliest end of a lease or of a running delay.
@@ -83,10 +85,16 @@ class LoggedState {
   QueueInfo& open(const std::string& queue);
   void apply_to(LoggedTask& task, const core::Now& now, const Record& record);
 
+  /// The checker compares whole payloads, so it would notice a weak hash.
+  struct Keyed {
+    TaskId task;
+    core::Bytes payload;
+  };
+
   Config config_;
-  std::map<std::string, std::map<std::string, TaskId>> by_key_;  // by queue, then key
-  std::vector<Summary> summaries_;                               // in the order of `tasks`
-  std::vector<std::string> names_;                               // of queues and workers
+  std::map<std::string, std::map<std::string, Keyed>> by_key_;  // by queue, then key
+  std::vector<Summary> summaries_;                              // in the order of `tasks`
+  std::vector<std::string> names_;                              // of queues and workers
 };
 
 }  // namespace queue

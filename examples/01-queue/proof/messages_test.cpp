@@ -76,6 +76,7 @@ TEST(QueueMessages, KeepTheFormatOfResults) {
     golden.add(std::string("refused: ") + std::string(known.name), Refused{known.value});
   }
   golden.add("refused for a while", Refused{Refusal::too_many_keys, 1'500});
+  golden.add("refused for a reused key", Refused{Refusal::key_reused, {}, "order-17", TaskId{7}});
   golden.add("as a result", Result(Done{}));
   golden.expect_every_alternative<Result>();
   golden.check();
@@ -87,6 +88,8 @@ TEST(QueueMessages, KeepTheFormatOfRecordsOnDisk) {
   golden.add("enqueued",
              TaskEnqueued{TaskId{7}, "mail", core::Bytes("{\"to\": 1.50}"), noon, 5'000, 3, 1});
   golden.add("key used", KeyUsed{"mail", "order-17", TaskId{7}, noon});
+  golden.add("key used, with a hash", KeyUsed{"mail", "order-17", TaskId{7}, noon,
+                                              hash_of(core::Bytes("{\"to\": \"Zoë\"}"))});
   golden.add("keys packed",
              KeysPacked{core::Bytes(wire::encode(KeyUsed{"mail", "order-17", TaskId{7}, noon}))});
   golden.add("keys forgotten", KeysForgotten{12});

@@ -151,11 +151,11 @@ std::uint32_t draw_up_to(std::uint32_t most, core::Prng& prng) {
   return draw(prng, 1, std::max(1U, most >> halvings));
 }
 
-/// Keys repeat within a batch, across queues and with other payloads.
+/// Keys repeat within a batch, across queues, and with equal or different payloads.
 Enqueue draw_shared_keys(const std::string& queue, std::uint64_t number, core::Prng& prng) {
   Enqueue enqueue{queue, {}};
   for (std::uint32_t i = draw(prng, 1, 3); i > 0; --i) {
-    const core::Bytes bytes = prng.below(8) == 0 ? core::Bytes() : payload(number, i);
+    const core::Bytes bytes = prng.below(8) < 6 ? core::Bytes() : payload(number, i);
     enqueue.tasks.push_back({bytes, 0, 0, one_of<std::string>(prng, {"", "a", "b", "0a", "ab"})});
   }
   return enqueue;

@@ -57,6 +57,29 @@ TEST(QueueKey, TakesARepetitionWithinABatch) {
   EXPECT_EQ(broker.counts().pending, 2U);
 }
 
+TEST(QueueKey, RejectsAWholeRequestThatReusesAKeyWithAnotherPayload) {
+  Config config;
+  config.snapshot_bytes = 1;
+  Bench broker(config);
+  const std::string payload(201, 'x');
+  const TaskId task = broker.enqueue(NewTask{core::Bytes(payload), 0, 0, "a"});
+  broker.done(ack_of(broker.lease().at(0)));
+  broker.crash();
+  for (std::size_t i = 0; i < payload.size(); ++i) {
+    const NewTask other{core::Bytes(std::string(payload).replace(i, 1, "y")), 0, 0, "a"};
+    ASSERT_EQ(broker.done(Enqueue{"mail", {keyed("b"), other}}),
+              Result(Refused{Refusal::key_reused, {}, "a", task}));
+  }
+  EXPECT_EQ(broker.done(Enqueue{"mail", {keyed("b"), {core::Bytes("2"), 0, 0, "b"}}}),
+            Result(Refused{Refusal::key_reused, {}, "b"}));
+  EXPECT_EQ(broker.enqueue(NewTask{core::Bytes(payload), 0, 0, "a"}), task);
+  EXPECT_EQ(broker.counts().pending, 0U);
+}
+
+TEST(QueueKey, MatchesAnyPayloadIfItHasNoHash) {
+  EXPECT_TRUE((KeyUsed{"mail", "a", TaskId{1}, {}}).matches(core::Bytes("2")));
+}
+
 TEST(QueueKey, ForgetsAKeyWhenItsTimeIsOver) {
   Config config;
   config.key_window_ms = 60'000;
@@ -145,7 +168,7 @@ TEST(QueueKey, TellsApartKeysWithTheSameHash) {
   Keys keys(4'096);
   for (std::uint64_t i = 1; i <= count; ++i) keys.add({"mail", std::to_string(i), TaskId{i}, {}});
   for (std::uint64_t i = 1; i <= count; ++i) {
-    ASSERT_EQ(keys.find("mail", std::to_string(i)), TaskId{i});
+    ASSERT_EQ(keys.find("mail", std::to_string(i)).value().task, TaskId{i});
   }
 }
 

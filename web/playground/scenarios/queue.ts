@@ -33,7 +33,7 @@ export const queue: Record<string, Scenario> = {
   queue: { ...cluster(6, 2), stage: "full", title: "Your broker", durationMs: 15_000, ending: "end" },
 
   "lost-reply": {
-    ...cluster(6, 2),
+    ...cluster(6, 2, { key_window_ms: 0 }), // so this broker remembers no keys
     stage: "4-log",
     title: "Store one upload twice",
     lines: `1000ms client 3: ${upload("owl.jpg")}`,
@@ -56,7 +56,11 @@ export const queue: Record<string, Scenario> = {
       solution: "1300ms cut{client=3}",
     },
     lesson: "Pat's client cannot tell a lost request from a lost reply, so it retried a request that had succeeded.",
-    fix: { stage: "full", lesson: "A retry has the same idempotency key, so this broker stores the photo once." },
+    fix: {
+      stage: "full",
+      options: cluster(6, 2).options,
+      lesson: "A retry has the same idempotency key, so this broker stores the photo once.",
+    },
   },
 
   "lose-a-photo": {

@@ -37,7 +37,7 @@ export interface Scenario {
   lesson?: string;
   /** The promise that is broken by then. */
   breaks?: string;
-  fix?: { stage: string; lesson: string };
+  fix?: { stage: string; options?: string; lesson: string };
 }
 
 export interface Challenge {

@@ -105,14 +105,23 @@ Result Queue::answer_to(const core::Now& now, const Command& command, Decisions&
 
 // ANCHOR: on_enqueue
 Result Queue::on_enqueue(const core::Now& now, const Enqueue& command, Decisions& out) {
+  forget_old_keys(now, out);
+  if (const auto refused = check_keys(command)) return *refused;
   Enqueued enqueued;
   for (const NewTask& sent : command.tasks) {
+    if (const KeyUsed* known = find_key(command.queue, sent.key)) {  // a retry
+      enqueued.tasks.push_back(known->task);
+      continue;
+    }
     const TaskId id = next_task_;
     const std::uint32_t max_attempts =
         sent.max_attempts != 0 ? sent.max_attempts : config_.default_attempts;
     change(now,
            TaskEnqueued{id, command.queue, sent.payload, now.wall, sent.delay_ms, max_attempts, 0},
            out);
+    if (!sent.key.empty()) {
+      change(now, KeyUsed{command.queue, sent.key, id, now.wall, hash_of(sent.payload)}, out);
+    }
     enqueued.tasks.push_back(id);
   }
   return enqueued;
@@ -228,6 +237,38 @@ Result Queue::on_drop_dead(const core::Now& now, const DropDead& command, Decisi
   return Done{};
 }
 
+// ---- Idempotency keys ---------------------------------------------------------------------------
+
+const KeyUsed* Queue::find_key(const std::string& queue, const std::string& key) const {
+  const auto found = keys_.find({queue, key});
+  return found == keys_.end() ? nullptr : &found->second;
+}
+
+void Queue::forget_old_keys(const core::Now& now, Decisions& out) {
+  KeysForgotten expired;
+  for (const KeyName& name : key_order_) {
+    if (now.wall < keys_.at(name).at + milliseconds(config_.key_window_ms)) break;
+    ++expired.count;
+  }
+  if (expired.count > 0) change(now, expired, out);
+}
+
+/// A key belongs to the first payload that came with it, in this request or an earlier one.
+std::optional<Refused> Queue::check_keys(const Enqueue& command) const {
+  std::map<std::string, core::Bytes> new_keys;
+  for (const NewTask& sent : command.tasks) {
+    if (const KeyUsed* known = find_key(command.queue, sent.key)) {
+      if (!known->matches(sent.payload))
+        return Refused{Refusal::key_reused, {}, sent.key, known->task};
+    } else if (!sent.key.empty()) {
+      new_keys.emplace(sent.key, sent.payload);
+      if (new_keys.at(sent.key) != sent.payload) return Refused{Refusal::key_reused, {}, sent.key};
+    }
+  }
+  if (new_keys.empty() || keys_.size() + new_keys.size() <= config_.max_keys) return {};
+  return Refused{Refusal::too_many_keys};
+}
+
 // ---- The changes --------------------------------------------------------------------------------
 
 // ANCHOR: change
@@ -248,6 +289,8 @@ void Queue::apply(const core::Now& now, const Record& record) {
           [&](const TaskFailed& failed) { tasks_.at(failed.task).state = TaskState::failed; },
           [&](const TaskRetried& retried) { apply_one(retried); },
           [&](const TaskDropped& dropped) { tasks_.erase(dropped.task); },
+          [&](const KeyUsed& used) { apply_one(used); },
+          [&](const KeysForgotten& forgotten) { apply_one(forgotten); },
           [](const auto&) {},  // what this stage never writes
       },
       record);
@@ -285,6 +328,18 @@ void Queue::apply_one(const TaskRetried& record) {
   task.state = TaskState::pending;
   task.attempts = 0;
   task.until = {};
+}
+
+void Queue::apply_one(const KeyUsed& record) {
+  key_order_.emplace_back(record.queue, record.key);
+  keys_[key_order_.back()] = record;
+}
+
+void Queue::apply_one(const KeysForgotten& record) {
+  for (std::uint64_t i = 0; i < record.count; ++i) {
+    keys_.erase(key_order_.front());
+    key_order_.pop_front();
+  }
 }
 
 }  // namespace queue

@@ -8,6 +8,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "core/contract.hpp"
@@ -41,6 +42,8 @@ class Queue {
     LeaseToken token;     // of its last lease
     core::Instant until;  // pending: nobody gets it before; processing: the lease ends
   };
+
+  using KeyName = std::pair<std::string, std::string>;  // the queue and the key
 
   /// An answer that waits until the write `after` is durable.
   struct HeldReply {
@@ -77,7 +80,12 @@ class Queue {
   std::uint32_t backoff_ms(std::uint32_t attempts);
   void finish(Decisions& out, Ready& ready);
 
-  // The only functions that change tasks: what the records say.
+  // Idempotency keys.
+  const KeyUsed* find_key(const std::string& queue, const std::string& key) const;
+  void forget_old_keys(const core::Now& now, Decisions& out);
+  std::optional<Refused> check_keys(const Enqueue& command) const;
+
+  // The only functions that change tasks and keys: what the records say.
   void change(const core::Now& now, const Record& record, Decisions& out);
   void apply(const core::Now& now, const Record& record);
   void apply_one(const core::Now& now, const TaskEnqueued& record);
@@ -85,6 +93,8 @@ class Queue {
   void apply_one(const core::Now& now, const LeaseExtended& record);
   void apply_one(const core::Now& now, const TaskReturned& record);
   void apply_one(const TaskRetried& record);
+  void apply_one(const KeyUsed& record);
+  void apply_one(const KeysForgotten& record);
 
   Config config_;
   core::Prng prng_;
@@ -92,6 +102,8 @@ class Queue {
   std::map<TaskId, Task> tasks_;   // the oldest first
   TaskId next_task_{1};
   std::uint64_t next_lease_ = 1;
+  std::map<KeyName, KeyUsed> keys_;
+  std::deque<KeyName> key_order_;  // the oldest first
   core::WriteSeq last_write_;
   core::WriteSeq persisted_;
   std::deque<HeldReply> held_replies_;  // in the order of their writes

@@ -88,7 +88,7 @@ void Queue::finish(Decisions& out, Ready& ready) {
 
 Result Queue::answer_to(const core::Now& now, const Command& command, Decisions& out) {
   return std::visit(core::Overloaded{
-                        [&](const Enqueue& enqueue) { return on_enqueue(now, enqueue, out); },
+                        [&](const Enqueue& enqueue) { return enqueue_once(now, enqueue, out); },
                         [&](const Lease& lease) { return on_lease(now, lease, out); },
                         [&](const Ack& ack) { return on_ack(now, ack, out); },
                         [&](const Nack& nack) { return on_nack(now, nack, out); },
@@ -104,24 +104,15 @@ Result Queue::answer_to(const core::Now& now, const Command& command, Decisions&
 // ---- Commands -----------------------------------------------------------------------------------
 
 // ANCHOR: on_enqueue
-Result Queue::on_enqueue(const core::Now& now, const Enqueue& command, Decisions& out) {
-  forget_old_keys(now, out);
-  if (const auto refused = check_keys(command)) return *refused;
+Enqueued Queue::on_enqueue(const core::Now& now, const Enqueue& command, Decisions& out) {
   Enqueued enqueued;
   for (const NewTask& sent : command.tasks) {
-    if (const KeyUsed* known = find_key(command.queue, sent.key)) {  // a retry
-      enqueued.tasks.push_back(known->task);
-      continue;
-    }
     const TaskId id = next_task_;
     const std::uint32_t max_attempts =
         sent.max_attempts != 0 ? sent.max_attempts : config_.default_attempts;
     change(now,
            TaskEnqueued{id, command.queue, sent.payload, now.wall, sent.delay_ms, max_attempts, 0},
            out);
-    if (!sent.key.empty()) {
-      change(now, KeyUsed{command.queue, sent.key, id, now.wall, hash_of(sent.payload)}, out);
-    }
     enqueued.tasks.push_back(id);
   }
   return enqueued;
@@ -238,6 +229,24 @@ Result Queue::on_drop_dead(const core::Now& now, const DropDead& command, Decisi
 }
 
 // ---- Idempotency keys ---------------------------------------------------------------------------
+
+/// Stores only the tasks that are not retries. A key is in the same write as its task.
+Result Queue::enqueue_once(const core::Now& now, const Enqueue& command, Decisions& out) {
+  forget_old_keys(now, out);
+  if (const auto refused = check_keys(command)) return *refused;
+  Enqueued enqueued;
+  for (const NewTask& sent : command.tasks) {
+    const KeyUsed* known = find_key(command.queue, sent.key);
+    const TaskId id = known != nullptr
+                          ? known->task
+                          : on_enqueue(now, {command.queue, {sent}}, out).tasks.front();
+    if (known == nullptr && !sent.key.empty()) {
+      change(now, KeyUsed{command.queue, sent.key, id, now.wall, hash_of(sent.payload)}, out);
+    }
+    enqueued.tasks.push_back(id);
+  }
+  return enqueued;
+}
 
 const KeyUsed* Queue::find_key(const std::string& queue, const std::string& key) const {
   const auto found = keys_.find({queue, key});

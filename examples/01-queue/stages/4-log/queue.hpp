@@ -63,7 +63,7 @@ class Queue {
 
   // Commands.
   Result answer_to(const core::Now& now, const Command& command, Decisions& out);
-  Result on_enqueue(const core::Now& now, const Enqueue& command, Decisions& out);
+  Enqueued on_enqueue(const core::Now& now, const Enqueue& command, Decisions& out);
   Result on_lease(const core::Now& now, const Lease& command, Decisions& out);
   Result on_ack(const core::Now& now, const Ack& command, Decisions& out);
   Result on_nack(const core::Now& now, const Nack& command, Decisions& out);
@@ -81,6 +81,7 @@ class Queue {
   void finish(Decisions& out, Ready& ready);
 
   // Idempotency keys.
+  Result enqueue_once(const core::Now& now, const Enqueue& command, Decisions& out);
   const KeyUsed* find_key(const std::string& queue, const std::string& key) const;
   void forget_old_keys(const core::Now& now, Decisions& out);
   std::optional<Refused> check_keys(const Enqueue& command) const;

@@ -88,7 +88,7 @@ void Queue::finish(Decisions& out, Ready& ready) {
 
 Result Queue::answer_to(const core::Now& now, const Command& command, Decisions& out) {
   return std::visit(core::Overloaded{
-                        [&](const Enqueue& enqueue) { return on_enqueue(now, enqueue, out); },
+                        [&](const Enqueue& enqueue) { return enqueue_once(now, enqueue, out); },
                         [&](const Lease& lease) { return on_lease(now, lease, out); },
                         [&](const Ack& ack) { return on_ack(now, ack, out); },
                         [&](const Nack& nack) { return on_nack(now, nack, out); },
@@ -104,7 +104,7 @@ Result Queue::answer_to(const core::Now& now, const Command& command, Decisions&
 // ---- Commands -----------------------------------------------------------------------------------
 
 // ANCHOR: on_enqueue
-Result Queue::on_enqueue(const core::Now& now, const Enqueue& command, Decisions& out) {
+Enqueued Queue::on_enqueue(const core::Now& now, const Enqueue& command, Decisions& out) {
   Enqueued enqueued;
   for (const NewTask& sent : command.tasks) {
     const TaskId id = next_task_;
@@ -228,6 +228,56 @@ Result Queue::on_drop_dead(const core::Now& now, const DropDead& command, Decisi
   return Done{};
 }
 
+// ---- Idempotency keys ---------------------------------------------------------------------------
+
+/// Stores only the tasks that are not retries. A key is in the same write as its task.
+Result Queue::enqueue_once(const core::Now& now, const Enqueue& command, Decisions& out) {
+  forget_old_keys(now, out);
+  if (const auto refused = check_keys(command)) return *refused;
+  Enqueued enqueued;
+  for (const NewTask& sent : command.tasks) {
+    const KeyUsed* known = find_key(command.queue, sent.key);
+    const TaskId id = known != nullptr
+                          ? known->task
+                          : on_enqueue(now, {command.queue, {sent}}, out).tasks.front();
+    if (known == nullptr && !sent.key.empty()) {
+      change(now, KeyUsed{command.queue, sent.key, id, now.wall, hash_of(sent.payload)}, out);
+    }
+    enqueued.tasks.push_back(id);
+  }
+  return enqueued;
+}
+
+const KeyUsed* Queue::find_key(const std::string& queue, const std::string& key) const {
+  const auto found = keys_.find({queue, key});
+  return found == keys_.end() ? nullptr : &found->second;
+}
+
+void Queue::forget_old_keys(const core::Now& now, Decisions& out) {
+  KeysForgotten expired;
+  for (const KeyName& name : key_order_) {
+    if (now.wall < keys_.at(name).at + milliseconds(config_.key_window_ms)) break;
+    ++expired.count;
+  }
+  if (expired.count > 0) change(now, expired, out);
+}
+
+/// A key belongs to the first payload that came with it, in this request or an earlier one.
+std::optional<Refused> Queue::check_keys(const Enqueue& command) const {
+  std::map<std::string, core::Bytes> new_keys;
+  for (const NewTask& sent : command.tasks) {
+    if (const KeyUsed* known = find_key(command.queue, sent.key)) {
+      if (!known->matches(sent.payload))
+        return Refused{Refusal::key_reused, {}, sent.key, known->task};
+    } else if (!sent.key.empty()) {
+      new_keys.emplace(sent.key, sent.payload);
+      if (new_keys.at(sent.key) != sent.payload) return Refused{Refusal::key_reused, {}, sent.key};
+    }
+  }
+  if (new_keys.empty() || keys_.size() + new_keys.size() <= config_.max_keys) return {};
+  return Refused{Refusal::too_many_keys};
+}
+
 // ---- The changes --------------------------------------------------------------------------------
 
 // ANCHOR: change
@@ -248,6 +298,8 @@ void Queue::apply(const core::Now& now, const Record& record) {
           [&](const TaskFailed& failed) { tasks_.at(failed.task).state = TaskState::failed; },
           [&](const TaskRetried& retried) { apply_one(retried); },
           [&](const TaskDropped& dropped) { tasks_.erase(dropped.task); },
+          [&](const KeyUsed& used) { apply_one(used); },
+          [&](const KeysForgotten& forgotten) { apply_one(forgotten); },
           [](const auto&) {},  // what this stage never writes
       },
       record);
@@ -285,6 +337,18 @@ void Queue::apply_one(const TaskRetried& record) {
   task.state = TaskState::pending;
   task.attempts = 0;
   task.until = {};
+}
+
+void Queue::apply_one(const KeyUsed& record) {
+  key_order_.emplace_back(record.queue, record.key);
+  keys_[key_order_.back()] = record;
+}
+
+void Queue::apply_one(const KeysForgotten& record) {
+  for (std::uint64_t i = 0; i < record.count; ++i) {
+    keys_.erase(key_order_.front());
+    key_order_.pop_front();
+  }
 }
 
 }  // namespace queue

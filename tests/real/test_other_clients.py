@@ -3,7 +3,6 @@
 import http.server
 import json
 import re
-import shutil
 import subprocess
 import sys
 import threading
@@ -13,18 +12,6 @@ from realtest import ROOT, RealTest, free_port, wait_for
 from scripted import NO_JSON, Scripted, soon
 
 EXAMPLE = ROOT / "examples/01-queue"
-
-
-def find_node() -> str:
-    """The Node that ./lab installs, else one on the PATH. Older ones do not run TypeScript."""
-    own = ROOT / ".lab/node/bin/node"
-    node = str(own) if own.exists() else shutil.which("node")
-    if node is None:
-        raise AssertionError("there is no Node; ./lab test real installs it")
-    version = subprocess.run([node, "--version"], capture_output=True, text=True, check=True).stdout
-    if tuple(map(int, re.findall(r"\d+", version))) < (22, 18):
-        raise AssertionError(f"Node 26 is needed, {node} is {version}; ./lab test real installs it")
-    return node
 
 
 class LosesOneAnswer(http.server.ThreadingHTTPServer):
@@ -67,7 +54,7 @@ class ClientTest(RealTest):
         if language == "Python":
             command = (sys.executable, "-B", EXAMPLE / f"{role}.py")
         else:
-            command = (find_node(), EXAMPLE / f"{role}.ts")
+            command = ("node", EXAMPLE / f"{role}.ts")
         return self.start(*command, "--server", server, *flags)
 
 
@@ -162,7 +149,7 @@ class OtherClients(ClientTest):
             "console.log(`${order} ${share}`);"
         )
         with Scripted([(200, {}, tasks)]) as broker:
-            command = [find_node(), "--input-type=module", "-e", program, f"http://{broker.address}/"]
+            command = ["node", "--input-type=module", "-e", program, f"http://{broker.address}/"]
             done = subprocess.run(command, capture_output=True, text=True, check=True)
             broker.shutdown()
         self.assertEqual(done.stdout, "1970670598291982290 1.5\n")

@@ -7,6 +7,7 @@ import type { Failure } from "./check.ts";
 import { costTable } from "./cost.ts";
 import { button, element } from "./dom.ts";
 import type { Explanation } from "./explanation.ts";
+import { missingFeatureNote } from "./missing_features.ts";
 import type { Workspace } from "./workspace.ts";
 
 type State = "idle" | "busy" | "passed" | "failed";
@@ -61,9 +62,11 @@ function explained({ rule, read, text = "" }: Explanation, workspace: Workspace)
 function described(failure: Failure, workspace: Workspace, ...below: Node[]): HTMLElement {
   const { title, details, what, isGood } = failure;
   const [headline, more] = what ? sentencesOf(what) : [title, ""];
+  const note = missingFeatureNote(`${what} ${details}`);
   const parts = [
     what && element("small", {}, title),
     element("strong", {}, headline, " ", element("span", {}, more)),
+    note && element("p", {}, ...withLinks(note, workspace)),
     ...below,
     details && element("pre", {}, ...withLinks(details.trim(), workspace)),
   ];

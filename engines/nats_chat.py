@@ -6,7 +6,7 @@ import re
 import time
 from collections.abc import Awaitable, Callable
 from dataclasses import dataclass
-from typing import Annotated, TypeVar
+from typing import Annotated
 
 import gateway
 import msgspec
@@ -31,7 +31,6 @@ RETRY_FOR_S = 12
 RETRY_DELAY_S = 0.25
 
 Number = Annotated[int, msgspec.Meta(ge=0, lt=2**32)]
-T = TypeVar("T")
 
 
 class Command(msgspec.Struct, tag=str.lower, forbid_unknown_fields=True):
@@ -74,7 +73,7 @@ def is_name(text: str) -> bool:
     return 0 < len(text.encode()) <= MAX_NAME_BYTES
 
 
-async def with_retries(operation: Callable[[], Awaitable[T]]) -> T:
+async def with_retries[T](operation: Callable[[], Awaitable[T]]) -> T:
     """Waits out an election. The operation must be idempotent."""
     deadline = time.monotonic() + RETRY_FOR_S
     while time.monotonic() < deadline:

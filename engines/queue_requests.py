@@ -2,7 +2,7 @@
 
 import re
 from itertools import accumulate
-from typing import Annotated, TypeVar
+from typing import Annotated
 
 import msgspec
 import strict_json
@@ -57,9 +57,6 @@ class Acks(Body):
     tasks: Annotated[list[Ack], Meta(min_length=1, max_length=100)]
 
 
-B = TypeVar("B", bound=Body)
-
-
 def checked_name(name: str) -> str:
     if not re.match(NAME, name):
         raise Problem(400, "bad_name", "A name is 1 to 100 letters, digits, '-', '_' and '.', without a leading '.'.")
@@ -79,7 +76,7 @@ def task_id_of(request: web.Request) -> int:
     return int(request.match_info["task"])
 
 
-async def body_of(request: web.Request, shape: type[B]) -> B:
+async def body_of[B: Body](request: web.Request, shape: type[B]) -> B:
     try:
         text = (await request.read()).decode("utf-8-sig")
         return strict_json.decode(text, msgspec.json.Decoder(shape, strict=False))

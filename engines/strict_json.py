@@ -1,11 +1,10 @@
 """Reads JSON requests by the rules of the course's own servers."""
 
 import json
-from typing import Any, TypeVar
+from typing import Any
 
 import msgspec
 
-T = TypeVar("T")
 Members = tuple[tuple[str, Any], ...]
 
 
@@ -23,7 +22,7 @@ def check_members(members: Members, decoded: object) -> None:
                 check_members(inner, item)
 
 
-def decode(text: str, decoder: msgspec.json.Decoder[T]) -> T:
+def decode[T](text: str, decoder: msgspec.json.Decoder[T]) -> T:
     """Raises ValueError. With a decoder that is not strict, 5.0 counts as an integer, but "5" and null do not."""
     try:
         decoded = decoder.decode(text)

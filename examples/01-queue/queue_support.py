@@ -243,7 +243,7 @@ class Broker:
 
     config: Config
     incarnation: int  # different at each of the broker's starts
-    __host: "_Adapter"
+    __host: _Adapter
 
     def on_enqueue(self, command: Enqueue) -> Result:
         return Refused("bad_request")

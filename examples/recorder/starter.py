@@ -11,7 +11,7 @@ from workload import clients, wait_for
 stored: dict[str, str] = {}  # stands in for your service
 
 
-def read(client: int, key: str) -> "str | None":
+def read(client: int, key: str) -> str | None:
     return stored.get(key)
 
 

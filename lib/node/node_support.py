@@ -17,9 +17,7 @@ import warnings
 from collections import Counter, OrderedDict, defaultdict
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
-from typing import Any, TypeVar
-
-T = TypeVar("T")
+from typing import Any
 
 UNAVAILABLE = 11  # the request had no effect
 UNKNOWN = 13  # it may have had one
@@ -113,7 +111,7 @@ class Node(_Random):
         is_typed = _runtime.is_typed.get(_name(key))
         _runtime.saved[key] = _runtime.act("save", key, value if is_typed else _labeled(value))
 
-    def load(self, key: str, kind: Any, fallback: T) -> T:
+    def load[T](self, key: str, kind: Any, fallback: T) -> T:
         """`kind` is the value's type, such as set[int]."""
         _runtime.is_typed[key] = _is_complete(kind)
         if key not in _runtime.saved:
@@ -541,7 +539,7 @@ def _caller() -> str:
     return f"{os.path.basename(frame.f_code.co_filename)}:{frame.f_lineno}"
 
 
-def _finished(result: T) -> T:
+def _finished[T](result: T) -> T:
     """Calling an async function or a generator runs none of its code."""
     if isinstance(result, _UNFINISHED):
         raise TypeError(f"{result.__qualname__} did not run: {_SYNCHRONOUS}")

@@ -233,7 +233,8 @@ class Confinement(test_grade.Grading):
         environment = self.folder / "environment"  # an answer may read its Python's libraries
         subprocess.run([sys.executable, "-m", "venv", "--without-pip", environment], check=True)
         exposed = self.handed_in.rename(environment / "lib/handed-in")
-        refused = self.start("grade", exposed, NAME, env=os.environ | {"PATH": f"{environment}/bin:{os.environ['PATH']}"})
+        activated = os.environ | {"PATH": f"{environment}/bin:{os.environ['PATH']}"}
+        refused = self.start("grade", exposed, NAME, env=activated)
         self.assertRegex(refused.communicate()[1], "nothing was graded.*could read .*handed-in")
 
     def test_an_answer_cannot_print_its_results(self):

@@ -22,7 +22,7 @@ from stages import ROOT, Broken
 
 # From a function's name to its first statement.
 DEFINITIONS = {
-    ".py": r'\bdef (\w+)\((?s:.*?)\)[^:\n]*:(?:\s|#.*|"""(?s:.*?)""")*',
+    ".py": r'\bdef (\w+)(?:\[.*?\])?\((?s:.*?)\)[^:\n]*:(?:\s|#.*|"""(?s:.*?)""")*',
     ".ts": r"(?m)^[ \w]*?\b(\w+)\([^()]*\)(?::[^;{\n]+)? \{(?:\s|//.*)*",
     ".cpp": r"(?m)^[ \t\w:<>,&*]*?\b(\w+)\([^()]*\)[\w\s]*\{(?:\s|//.*)*",
 }

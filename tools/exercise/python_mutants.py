@@ -1,10 +1,12 @@
 """Makes the mistakes that readers often make, one at a time, in the Python solution of an exercise."""
 
 import ast
+import copy
 import hashlib
 import textwrap
 from collections.abc import Iterator
 from dataclasses import dataclass
+from typing import Any
 
 LIMIT = 100  # on retries, loops, counters and sizes: generous, but finite
 LOOSER: dict[type[ast.cmpop], type[ast.cmpop]] = {
@@ -91,8 +93,8 @@ class Replacer(ast.NodeTransformer):
         return ast.parse(code).body if isinstance(node, ast.stmt) else ast.parse(code, mode="eval").body
 
 
-def edited(node: Code, **fields: object) -> str:
-    return ast.unparse(type(node)(**vars(node) | fields))
+def edited(node: Code, **fields: Any) -> str:
+    return ast.unparse(copy.replace(node, **fields))
 
 
 def indented(code: str) -> str:

@@ -33,7 +33,7 @@ class Sandbox:
     compilers: Sequence[str]  # the build's compiler, which may be a wrapper, and the program that it runs
 
     @staticmethod
-    def inherited() -> "Sandbox | None":
+    def inherited() -> Sandbox | None:
         """None unless `grade` started this check."""
         folder, *programs = json.loads(os.environ.get(VARIABLE, "[null]"))
         return Sandbox(Path(folder), *programs) if folder else None

@@ -41,7 +41,7 @@ class Unit:
     sources: frozenset[Path]  # relative to the root
     command: str
 
-    def only(self, source: Path) -> "Unit":
+    def only(self, source: Path) -> Unit:
         main = source.absolute()
         return Unit(main, frozenset([source]), self.command.replace(str(self.main), str(main)))
 

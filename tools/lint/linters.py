@@ -17,8 +17,8 @@ PYTHON_TOOLS = ROOT / ".lab/tests/bin"
 BIOME = ROOT / "tools/lint/node_modules/.bin/biome"
 TSC = ROOT / "node_modules/.bin/tsc"
 # The environment in .lab that has the libraries of a directory.
-LIBRARIES = {"tools/setup": "installer", "engines": "engines", "recipes": "recipes", "recipes/obvious": "recipes", "tools/recipe": "recipes",
-             "bench/recipes": "recipes"}
+LIBRARIES = {"engines": "engines", "recipes": "recipes", "recipes/obvious": "recipes", "tools/recipe": "recipes",
+             "bench/recipes": "recipes", "tools/setup": "installer"}
 
 
 def findings_of(*command: str | Path) -> str:

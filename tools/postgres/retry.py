@@ -4,16 +4,14 @@ import random
 import time
 from collections.abc import Callable
 from contextlib import suppress
-from typing import Any, TypeVar
-
-Result = TypeVar("Result")
+from typing import Any
 
 # ANCHOR: retry
 RETRYABLE = {"40001", "40P01"}  # a serialization failure, a deadlock
 MAX_ATTEMPTS = 5
 
 
-def run_transaction(db: Any, work: Callable[[Any], Result]) -> Result:
+def run_transaction[Result](db: Any, work: Callable[[Any], Result]) -> Result:
     """db is a connection in autocommit mode, with no transaction open."""
     attempt = 1
     while True:

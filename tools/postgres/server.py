@@ -106,7 +106,7 @@ class Session:
         self.received = b""
         return text.strip(), state.strip()
 
-    def result_unless_blocked(self, monitor: "Session") -> tuple[str, str] | None:
+    def result_unless_blocked(self, monitor: Session) -> tuple[str, str] | None:
         """Like `result`, but None means that the statement is waiting for another session."""
         blockers = f"select pg_blocking_pids({self.pid}) || pg_safe_snapshot_blocking_pids({self.pid})"
         deadline = time.monotonic() + TIMEOUT_S

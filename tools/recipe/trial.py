@@ -62,7 +62,7 @@ def within(seconds: float, condition: Callable[[], object]) -> bool:
 class Worker(Process):
     """See worker.py."""
 
-    def __init__(self, trial: "Trial", name: str, service: Sequence[str], constructor: Sequence[str]) -> None:
+    def __init__(self, trial: Trial, name: str, service: Sequence[str], constructor: Sequence[str]) -> None:
         self.trial, self.name, self.service, self.constructor = trial, name, service, constructor
         self.lock, self.numbers = Lock(), itertools.count()
         self.start()
@@ -104,7 +104,7 @@ class Worker(Process):
 
 
 class Database:
-    def __init__(self, trial: "Trial", server: Postgres, setup: str) -> None:
+    def __init__(self, trial: Trial, server: Postgres, setup: str) -> None:
         self.trial, self.server, self.name = trial, server, trial.name
         self.url = server.url(self.name)
         self.web_url = self.url + "?options=-c%20role%3Dweb"

@@ -49,7 +49,8 @@ async def install(folder: Path, cache: Path, packages: list[str]) -> None:
         rattler.Gateway(cache / "lists"), locked_packages=installed, virtual_packages=rattler.VirtualPackage.detect())
     present = {record.url for record in installed}
     sizes = {record.name.normalized: 0 if record.url in present else record.size or 0 for record in records}
-    await rattler.install(records, folder, cache_dir=cache / "packages", reporter=Progress(sizes))
+    progress = Progress(sizes)  # type: ignore[abstract]  # the other callbacks are optional, and do nothing
+    await rattler.install(records, folder, cache_dir=cache / "packages", reporter=progress)
 
 
 def escape_spaces_for_gcc(folder: Path) -> None:

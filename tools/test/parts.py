@@ -58,22 +58,22 @@ class Part:
         share = len(self.chosen) / len(self.topics) if self.topics else 1 / int(self.slice.split("/")[1])
         return self.listed_minutes * share
 
-    def only(self, names: list[str]) -> "Part":
+    def only(self, names: list[str]) -> Part:
         return self if names == self.chosen else replace(self, slice=WHOLE, chosen=names)
 
-    def sliced(self, number: int, count: int) -> "Part":
+    def sliced(self, number: int, count: int) -> Part:
         """A slice of a part with topics has every Nth of them."""
         names = [topic.name for topic in self.topics[number - 1 :: count]]
         whole = replace(self, slice=f"{number}/{count}", chosen=names)
         return whole.only([name for name in names if name in self.chosen])
 
-    def in_slices(self) -> list["Part"]:
+    def in_slices(self) -> list[Part]:
         if self.slice != WHOLE:
             return [self]
         slices = [self.sliced(number, self.slices) for number in range(1, self.slices + 1)]
         return [one for one in slices if one.chosen or not self.topics]
 
-    def units(self) -> list["Part"]:
+    def units(self) -> list[Part]:
         """The smallest shares, for each of which a result is remembered."""
         if not self.topics:
             return self.in_slices()

@@ -46,7 +46,7 @@ def skips_of(part: Part) -> Path:
     return log_of(part).with_suffix(".skips")
 
 
-def stop(process: "subprocess.Popen[bytes]") -> None:
+def stop(process: subprocess.Popen[bytes]) -> None:
     """As Ctrl-C would, and then for good."""
     try:
         with contextlib.suppress(ProcessLookupError, subprocess.TimeoutExpired):
@@ -58,7 +58,7 @@ def stop(process: "subprocess.Popen[bytes]") -> None:
         process.wait()
 
 
-def wait_a_second(process: "subprocess.Popen[bytes]") -> resource.struct_rusage | None:
+def wait_a_second(process: subprocess.Popen[bytes]) -> resource.struct_rusage | None:
     """Once it has exited, returns what it and its children have used, which Popen.wait() would discard."""
     for _ in range(round(1 / POLL_S)):
         pid, status, usage = os.wait4(process.pid, os.WNOHANG)

@@ -18,7 +18,7 @@ from collections.abc import Callable, Generator
 from types import CodeType, ModuleType
 from typing import Any
 
-Loop = Generator[None, str, None]
+Loop = Generator[None, str]
 NEXT_LINE = {"sys.stdin": "(yield)", "sys.stdin.buffer": "(yield).encode()"}
 is_support = functools.cache(re.compile(r"(_support|^calls|^lab)\.py$").search)
 gc.set_threshold(50_000)  # a step makes many short-lived objects, and hardly any cycles
@@ -81,7 +81,7 @@ def compiled(file: str, source: str) -> CodeType:
     tree = ast.parse(source, file)
     for node in ast.walk(tree):
         if isinstance(node, ast.Import | ast.ImportFrom):
-            node.is_lazy = 0  # a lazy import could resolve to the module of another copy of the program
+            node.is_lazy = False  # a lazy import could resolve to the module of another copy of the program
     if "sys.stdin" in source:
         tree = ast.fix_missing_locations(InputLoopToGenerator().visit(tree))
     return compile(tree, file, "exec")

@@ -47,7 +47,8 @@ function inPython(source: string): Declaration[] {
     const docstring = textOf(body).match(/^:\s*"""([\s\S]*?)"""/)?.[1] ?? "";
     const doc = docstring.replace(/^ +/gm, "").trim();
     if (node.name === "FunctionDefinition") {
-      const signature = oneLine(source.slice(node.from, body.from)).replace(/^def |(?<=\()self,? ?/g, "");
+      const head = oneLine(source.slice(node.from, body.from)).replace(/^def (\w+)(?:\[.*?\](?=\())?/, "$1");
+      const signature = head.replace(/(?<=\()self,? ?/g, "");
       const kind = /@property\s*$/.test(source.slice(0, node.from)) ? "property" : "method";
       return [{ name, kind, owner, signature, doc, type: annotationOf(node), isPrivate }, ...visit(body, owner, true)];
     }

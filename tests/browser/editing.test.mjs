@@ -39,8 +39,11 @@ async function append(code, text) {
 }
 
 test('the menu bar stays at the top when the sidebar makes room for the code', TIMEOUT, async () => {
-  const { page, press } = await edit('hand-out', 'typescript');
-  await press('Versions');
+  const page = await site.chromium.page({ size: [1280, 800] });
+  page.setDefaultTimeout(120_000);
+  await page.goto(`${site.root}fundamentals/01-what-is-ds.html`);
+  await page.locator('lab-exercise').evaluate((editor) => editor.scrollIntoView());
+  await page.getByRole('button', { name: 'Versions' }).click();
   await page.evaluate(() => new Promise(requestAnimationFrame));
   assert.ok((await page.locator('#mdbook-menu-bar').boundingBox()).y <= 0);
 });

@@ -65,7 +65,9 @@ TEST(QueueSnapshot, ComesBackInTheSameStateWithAShorterLog) {
   }
   EXPECT_EQ(with.done(ListQueues{}), without.done(ListQueues{}));
   EXPECT_EQ(with.core().next_timeout(), without.core().next_timeout());
-  EXPECT_EQ(with.enqueue(NewTask{core::Bytes("1"), 0, 0, "key-3"}), TaskId{4});
+  EXPECT_EQ(with.enqueue(NewTask{core::Bytes("\"3\""), 0, 0, "key-3"}), TaskId{4});
+  EXPECT_EQ(refusal(with.done(Enqueue{"mail", {NewTask{core::Bytes("1"), 0, 0, "key-3"}}})),
+            Refusal::key_reused);
   EXPECT_EQ(with.enqueue("1"), TaskId{10});
 }
 

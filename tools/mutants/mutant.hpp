@@ -32,7 +32,7 @@ struct Left {
   };                                                                         \
   inline Place name(int number) { return {number}; }                         \
   template <class T>                                                         \
-  Left<Place, T> operator sign(const T & value, Place place) {               \
+  Left<Place, T> operator sign(const T& value, Place place) {                \
     return {value, place.number};                                            \
   }                                                                          \
   template <class T, class U>                                                \

@@ -9,6 +9,7 @@ import unittest
 from pathlib import Path
 
 from realtest import PROGRAMS, ROOT, RealTest, wait_for
+from test_other_clients import find_node
 
 EXAMPLE = ROOT / "examples/01-queue"
 SCHEMA = ROOT / "src/reference/any-language.schema.json"
@@ -18,7 +19,7 @@ TESTS_PYTHON = Path(os.environ.get("LAB_TESTS_PYTHON", ROOT / ".lab/tests/bin/py
 def core(language: str, folder: Path = EXAMPLE) -> str:
     if language == "Python":
         return f"'{sys.executable}' -B '{folder}/queue.py'"
-    return f"node '{folder}/queue.ts'"
+    return f"'{find_node()}' '{folder}/queue.ts'"
 
 
 class AnyLanguage(RealTest):

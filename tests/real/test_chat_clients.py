@@ -8,6 +8,7 @@ from pathlib import Path
 
 from realtest import ROOT
 from test_chat import ChatTest
+from test_other_clients import find_node
 
 HERE = Path(__file__).resolve().parent
 PYTHON = ROOT / ".lab/tests/bin/python"
@@ -43,7 +44,7 @@ class Clients(ChatTest):
         )
 
     def test_the_websocket_of_node(self):
-        came = self.run_client("node", HERE / "chat_websocket.mjs")
+        came = self.run_client(find_node(), HERE / "chat_websocket.mjs")
         self.assertEqual(
             came,
             [["open", "chat.1", ""], ["message", 1, "Bob", "\N{CAMERA} <b>"], ["close", 1000, True]],

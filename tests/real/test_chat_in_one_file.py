@@ -9,9 +9,10 @@ import unittest
 
 from realtest import ROOT, RealTest, free_port, wait_for
 from test_chat import ChatTest
+from test_other_clients import find_node
 
 CHAT = ROOT / "examples/03-chat"
-SERVERS = {"server.py": lambda: [sys.executable, "-B"], "server.ts": lambda: ["node"]}
+SERVERS = {"server.py": lambda: [sys.executable, "-B"], "server.ts": lambda: [find_node()]}
 HANDSHAKE = (
     "GET /chat HTTP/1.1\r\nHost: {0}\r\nUpgrade: websocket\r\nConnection: Upgrade\r\nSec-WebSocket-Version: 13\r\n"
     "Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\n{1}\r\n"
@@ -50,7 +51,7 @@ class Running:
 
 def join(test, addresses: list[str], name: str, room="alps") -> Running:
     servers = [word for address in addresses for word in ("--server", address)]
-    member = Running(test, "node", CHAT / "client.ts", "--name", name, "--room", room, *servers)
+    member = Running(test, find_node(), CHAT / "client.ts", "--name", name, "--room", room, *servers)
     member.wait_for("-- here: ")
     return member
 
@@ -75,7 +76,7 @@ class ClientsInATerminal(ChatTest):
     flags = ("--max-says-a-second", 10)
 
     def test_keep_a_persons_lines_in_order_when_some_must_be_said_again(self):
-        for name, runner in {"client.py": sys.executable, "client.ts": "node"}.items():
+        for name, runner in {"client.py": sys.executable, "client.ts": find_node()}.items():
             with self.subTest(name):
                 ann = Running(self, runner, CHAT / name, "--name", "Ann", "--room", name, "--server", self.one.address)
                 ann.wait_for("-- here: ")

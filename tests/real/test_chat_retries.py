@@ -7,6 +7,7 @@ import unittest
 from pathlib import Path
 
 from realtest import GIVE_UP_AFTER_S, ROOT
+from test_other_clients import find_node
 
 HERE = Path(__file__).resolve().parent
 PYTHON = ROOT / ".lab/tests/bin/python"
@@ -36,12 +37,12 @@ class PythonClient(unittest.TestCase):
 
 class TypeScriptClient(PythonClient):
     def program(self):
-        return ["node", CHAT / "client.ts"]
+        return [find_node(), CHAT / "client.ts"]
 
 
 class PageClient(PythonClient):
     def program(self):
-        return ["node", HERE / "chat_page_client.mjs"]
+        return [find_node(), HERE / "chat_page_client.mjs"]
 
 
 if __name__ == "__main__":

@@ -7,13 +7,14 @@ import unittest
 
 from realtest import BUILD, ROOT, wait_for
 from test_chat import ChatTest, Member
+from test_other_clients import find_node
 
 STAGES = ROOT / "examples/03-chat/stages"
 
 
 def cores(stage):
     file = STAGES / stage / "chat"
-    return [[sys.executable, "-B", f"{file}.py"], ["node", f"{file}.ts"]]
+    return [[sys.executable, "-B", f"{file}.py"], [str(find_node()), f"{file}.ts"]]
 
 
 class Simulated(unittest.TestCase):

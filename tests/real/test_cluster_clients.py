@@ -10,6 +10,7 @@ import unittest
 from clustertest import ClusterTest
 from realtest import ROOT, RealTest, free_port, wait_for
 from scripted import NO_JSON, Scripted, soon
+from test_other_clients import find_node
 
 EXAMPLE = ROOT / "examples/04-consensus"
 LANGUAGES = ("Python", "TypeScript")
@@ -19,7 +20,7 @@ def run(language: str, servers: list[str], *arguments):
     """Exit status, standard output as bytes, standard error as text."""
     start = [sys.executable, "-B", EXAMPLE / "client.py"]
     if language == "TypeScript":
-        start = ["node", EXAMPLE / "client.ts"]
+        start = [find_node(), EXAMPLE / "client.ts"]
     flags = [flag for server in servers for flag in ("--server", server)]
     done = subprocess.run(
         [*start, *flags, *map(str, arguments)],

@@ -10,6 +10,7 @@ import threading
 import unittest
 
 from realtest import ROOT, RealTest
+from test_other_clients import find_node
 
 LARGE = 20_000_000  # more than the kernel buffers
 EXAMPLES = ROOT / "examples"
@@ -52,12 +53,12 @@ class EarlyRefusal(RealTest):
 
     def test_the_typescript_clients_report_it(self):
         ask = f"import {{ ask }} from {json.dumps(str(EXAMPLES / '01-queue/client.ts'))};"
-        self.assert_reported(lambda server: ["node", "--input-type=module", "-e", ask + (
+        self.assert_reported(lambda server: [find_node(), "--input-type=module", "-e", ask + (
             f"console.log(await ask('http://{server}/queues/q/tasks', {{ payload: 'x'.repeat({LARGE}) }}));")], True)
         for system, flags in (("02-store", []), ("04-consensus", ["--no-session"])):
             with self.subTest(system):
                 self.assert_reported(lambda server, system=system, flags=flags: [
-                    "node", EXAMPLES / system / "client.ts", "--server", server, *flags,
+                    find_node(), EXAMPLES / system / "client.ts", "--server", server, *flags,
                     "put", "k", "x" * 120_000], True)
 
     def test_the_cpp_producer_reports_it(self):

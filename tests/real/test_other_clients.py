@@ -3,6 +3,7 @@
 import http.server
 import json
 import re
+import shutil
 import subprocess
 import sys
 import threading
@@ -12,6 +13,14 @@ from realtest import ROOT, RealTest, free_port, wait_for
 from scripted import NO_JSON, Scripted, soon
 
 EXAMPLE = ROOT / "examples/01-queue"
+
+
+def find_node() -> str:
+    """Its whole path, because a bare `node` would mean our own server of that name."""
+    node = shutil.which("node")
+    if node is None:
+        raise AssertionError("there is no Node; ./lab test real installs it")
+    return node
 
 
 class LosesOneAnswer(http.server.ThreadingHTTPServer):
@@ -54,7 +63,7 @@ class ClientTest(RealTest):
         if language == "Python":
             command = (sys.executable, "-B", EXAMPLE / f"{role}.py")
         else:
-            command = ("node", EXAMPLE / f"{role}.ts")
+            command = (find_node(), EXAMPLE / f"{role}.ts")
         return self.start(*command, "--server", server, *flags)
 
 
@@ -149,7 +158,7 @@ class OtherClients(ClientTest):
             "console.log(`${order} ${share}`);"
         )
         with Scripted([(200, {}, tasks)]) as broker:
-            command = ["node", "--input-type=module", "-e", program, f"http://{broker.address}/"]
+            command = [find_node(), "--input-type=module", "-e", program, f"http://{broker.address}/"]
             done = subprocess.run(command, capture_output=True, text=True, check=True)
             broker.shutdown()
         self.assertEqual(done.stdout, "1970670598291982290 1.5\n")

@@ -12,6 +12,7 @@ from urllib.parse import quote
 import test_torture
 from clustertest import NODE, ClusterTest
 from realtest import RealTest, wait_for
+from test_other_clients import find_node
 
 EXAMPLE = Path(__file__).resolve().parents[2] / "examples/04-consensus"
 STABLE_LEADER = ("--election-timeout-ms", 2000)
@@ -22,7 +23,7 @@ def python(folder=EXAMPLE):
 
 
 def typescript(folder=EXAMPLE):
-    return shlex.join(["node", str(folder / "node.ts")])
+    return shlex.join([str(find_node()), str(folder / "node.ts")])
 
 
 def copy_support(folder):

@@ -6,12 +6,13 @@ import sys
 import unittest
 
 from realtest import BUILD
+from test_other_clients import find_node
 from test_store import EXAMPLE
 
 
 def cores(stage):
     return [f"'{interpreter}' '{EXAMPLE}/stages/{stage}/{name}'"
-            for interpreter, name in ((sys.executable, "store.py"), ("node", "store.ts"))]
+            for interpreter, name in ((sys.executable, "store.py"), (find_node(), "store.ts"))]
 
 
 class Stages(unittest.TestCase):

@@ -8,6 +8,7 @@ import sys
 import unittest
 
 from realtest import BUILD, ROOT, RealTest, Server, free_port, wait_for
+from test_other_clients import find_node
 
 NODE = BUILD / "examples/02-store/node"
 EXAMPLE = ROOT / "examples/02-store"
@@ -197,7 +198,7 @@ class Clients(StoreTest):
         """Exit status and standard output."""
         start = [sys.executable, "-B", EXAMPLE / "client.py"]
         if language == "TypeScript":
-            start = ["node", EXAMPLE / "client.ts"]
+            start = [find_node(), EXAMPLE / "client.ts"]
         servers = [flag for port in self.ports[:3] for flag in ("--server", f"127.0.0.1:{port}")]
         done = subprocess.run(
             [*start, *servers, *arguments], stdin=subprocess.DEVNULL, capture_output=True, check=False

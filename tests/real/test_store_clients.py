@@ -9,6 +9,7 @@ import threading
 import unittest
 
 from realtest import BUILD, GIVE_UP_AFTER_S, RealTest, free_port
+from test_other_clients import find_node
 from test_store import EXAMPLE, NODE, Node
 
 
@@ -17,7 +18,7 @@ def run(*command, stdin=subprocess.DEVNULL):
 
 
 def in_each_language(name: str) -> list:
-    return [[sys.executable, "-B", EXAMPLE / f"{name}.py"], ["node", EXAMPLE / f"{name}.ts"]]
+    return [[sys.executable, "-B", EXAMPLE / f"{name}.py"], [find_node(), EXAMPLE / f"{name}.ts"]]
 
 
 class Clients(RealTest):

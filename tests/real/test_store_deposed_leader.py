@@ -6,6 +6,7 @@ import subprocess
 import sys
 import unittest
 
+from test_other_clients import find_node
 from test_store import EXAMPLE
 
 CONFIG = {"self": 2, "members": [{"id": 1, "address": "a"}, {"id": 2, "address": "b"}], "heartbeat_ms": 100,
@@ -57,7 +58,7 @@ class DeposedLeader(unittest.TestCase):
     def test_a_put_after_a_repair_from_a_later_epoch_is_acknowledged_only_if_it_is_saved(self):
         later = {"key": "alps", "version": {"epoch": "3", "number": "1"}, "value": encoded("peak.jpg")}
         for core in ("node.py", "node.ts", "stages/4-quorum/store.py", "stages/4-quorum/store.ts"):
-            command = [sys.executable, "-B"] if core.endswith(".py") else ["node"]
+            command = [sys.executable, "-B"] if core.endswith(".py") else [find_node()]
             pipes = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE}
             with self.subTest(core), subprocess.Popen([*command, EXAMPLE / core], text=True, **pipes) as process:
                 leader = Leader(process)

@@ -6,6 +6,7 @@ import unittest
 
 from realtest import BUILD, ROOT
 from store_cores import IDS, Cores, Disk
+from test_other_clients import find_node
 
 EXAMPLE = ROOT / "examples/02-store"
 FAILOVER_MS = 900  # the failure timeout, two heartbeats and an election
@@ -179,7 +180,7 @@ class InPython(InCpp):
 
 class InTypeScript(InCpp):
     def command(self) -> list:
-        return ["node", EXAMPLE / "node.ts"]
+        return [find_node(), EXAMPLE / "node.ts"]
 
 
 if __name__ == "__main__":

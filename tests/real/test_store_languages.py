@@ -7,12 +7,13 @@ import unittest
 import test_store
 import test_store_operations
 from realtest import RealTest, free_port, wait_for
+from test_other_clients import find_node
 
 PYTHON = f"'{sys.executable}' -B '{test_store.EXAMPLE}/node.py'"
 
 
 def typescript() -> str:
-    return f"node '{test_store.EXAMPLE}/node.ts'"
+    return f"'{find_node()}' '{test_store.EXAMPLE}/node.ts'"
 
 
 class InPython(test_store.Copies, test_store_operations.Procedures):
@@ -27,7 +28,7 @@ class InTypeScript(test_store.Copies, test_store_operations.Procedures):
 
 class OneNode(RealTest):
     def test_the_first_stage_serves_reads_and_writes(self):
-        for program, file in ((sys.executable, "store.py"), ("node", "store.ts")):
+        for program, file in ((sys.executable, "store.py"), (find_node(), "store.ts")):
             with self.subTest(file):
                 core = f"'{program}' '{test_store.EXAMPLE}/stages/1-one-node/{file}'"
                 place = ("--id", 1, "--port", 0, "--peers", f"1=127.0.0.1:{free_port()}")
@@ -51,7 +52,7 @@ class OneNode(RealTest):
         wait_for(lambda: node.put_until_done("large", "x" * 1000) and any(self.folder.glob("snapshot*")), "a snapshot")
         for number in range(20):  # until the snapshot is complete
             node.put_until_done("last", str(number))
-        for program, file in ((sys.executable, "store.py"), ("node", "store.ts")):
+        for program, file in ((sys.executable, "store.py"), (find_node(), "store.ts")):
             node.stop()
             node = serve(f"'{program}' '{test_store.EXAMPLE}/stages/1-one-node/{file}'")
             self.assertEqual((node.get("alps"), node.get("last")), (b"lake.jpg", b"19"), file)
@@ -126,7 +127,7 @@ class InMemory(RealTest):
             node.wait_until_it_listens()
             return node
 
-        for program, suffix in ((sys.executable, "py"), ("node", "ts")):
+        for program, suffix in ((sys.executable, "py"), (find_node(), "ts")):
             for name in ("node", "stages/4-quorum/store"):
                 core = f"'{program}' '{test_store.EXAMPLE}/{name}.{suffix}'"
                 peers = f"1=127.0.0.1:{free_port()},2=127.0.0.1:{free_port()}"

@@ -7,6 +7,7 @@ import sys
 import unittest
 
 from realtest import ROOT, RealTest
+from test_other_clients import find_node
 
 CONFIG = {"self": 1, "members": [{"id": 1}, {"id": 2}], "machine": {}} | dict.fromkeys(
     ("default_attempts", "backoff_ms", "max_backoff_ms", "heartbeat_ms", "silence_ms", "request_timeout_ms",
@@ -177,7 +178,7 @@ class TypeScript(SupportTests, RealTest):
                    ('return { type: "refused", reason: "empty" }', 'refused.reason is "empty"'))
 
     def interpreter(self):
-        return ["node"]
+        return [find_node()]
 
     def program(self, system, base, handler, statement):
         start = "run((config) => new Mine(config))" if system == "chat" else "serve(Mine)"

@@ -5,6 +5,7 @@ import sys
 import tempfile
 import unittest
 from importlib.machinery import SourceFileLoader
+from importlib.util import module_from_spec, spec_from_loader
 from pathlib import Path
 
 # Put together here, or this file would grant exemptions of its own.
@@ -16,7 +17,9 @@ sys.dont_write_bytecode = True
 from house import determinism, layers, size, symbols  # noqa: E402
 from house.source import Source  # noqa: E402
 
-tidy = SourceFileLoader("tidy", str(FOLDER / "tidy")).load_module()
+loader = SourceFileLoader("tidy", str(FOLDER / "tidy"))
+tidy = sys.modules["tidy"] = module_from_spec(spec_from_loader("tidy", loader))
+loader.exec_module(tidy)
 
 CMAKE = Source("cmake/lab.cmake", "set(LAB_MAY_USE_wire core)\nset(LAB_MAY_USE_disk core wire)\n"
                "set(LAB_MAY_USE_core \"\")\n")

@@ -10,6 +10,21 @@ from composetest import ROOT, ComposeTest
 
 NODES = range(1, 6)
 CHAPTER = ROOT / "src/consensus/10-from-a-core-to-a-server.md"
+STAND_INS = {"gcc:16-trixie": "gxx=16 binutils", "python:3.15-slim": "python=3.15", "node:26-slim": "nodejs=26"}
+
+
+def replace_unreachable_image(dockerfile):
+    """The first stage starts from an official image. If that cannot be pulled, this puts a stand-in there."""
+    text = dockerfile.read_text()
+    official = text.split()[1]
+    packages = STAND_INS[official]
+    if subprocess.run(["docker", "pull", official], capture_output=True, check=False).returncode == 0:
+        return
+    stand_in = f"lab-stand-in-{official}"
+    print(f"{official} cannot be pulled, so this test uses {stand_in}.", flush=True)
+    subprocess.run(["docker", "build", "--file", "tests/compose/stand-in.Dockerfile", "--tag", stand_in,
+                    "--build-arg", f"PACKAGES={packages}", "."], cwd=ROOT, check=True)
+    dockerfile.write_text(text.replace(official, stand_in))
 
 
 class Project(ComposeTest):
@@ -30,6 +45,7 @@ class Project(ComposeTest):
         answer.mkdir()
         shutil.copy(ROOT / solution, answer)
         subprocess.run([ROOT / "tools/exercise/exercise", "project", answer, self.folder], check=True)
+        replace_unreachable_image(self.folder / "Dockerfile")
         self.with_each_compose(self.inject_faults, languages=[""])
 
     def inject_faults(self):

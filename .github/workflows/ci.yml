@@ -27,7 +27,7 @@ jobs:
         run: |
           apt-get update && apt-get install --yes --no-install-recommends ca-certificates git jq
           git config --system --add safe.directory "$GITHUB_WORKSPACE"
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0
           persist-credentials: false
@@ -71,7 +71,7 @@ jobs:
         run: |
           apt-get update && apt-get install --yes --no-install-recommends ca-certificates ccache git zstd
           git config --system --add safe.directory "$GITHUB_WORKSPACE"
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0 # the linters and the transcripts read the history
           persist-credentials: false
@@ -83,7 +83,7 @@ jobs:
           generate-run-shell: false
       - id: part
         run: echo "name=${PART%%:*}" >>"$GITHUB_OUTPUT"
-      - uses: actions/cache@v5
+      - uses: actions/cache@v6
         with:
           path: /cache
           key: ${{ steps.part.outputs.name }}-${{ github.sha }}-${{ strategy.job-index }}
@@ -99,7 +99,7 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 120
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
       - run: ./lab --yes run tests/compose/run
@@ -110,7 +110,7 @@ jobs:
     runs-on: ubuntu-24.04 # has kind and kubectl
     timeout-minutes: 120
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
       - run: |
@@ -136,7 +136,7 @@ jobs:
     runs-on: ${{ matrix.runner }}
     timeout-minutes: 60
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
       - run: ./lab up --detach --yes ${{ matrix.way == 'container' && '--container' || '' }}

@@ -24,7 +24,7 @@ jobs:
         run: |
           apt-get update && apt-get install --yes --no-install-recommends ca-certificates git
           git config --system --add safe.directory "$GITHUB_WORKSPACE"
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
       - name: Check that the tag matches the version
@@ -34,7 +34,7 @@ jobs:
           test "$GITHUB_REF_NAME" = "v${version#lab }"
       - name: Build and test the package
         run: ./lab test package --yes --fail-on-skip --may-lack docker # the next job tests the image
-      - uses: actions/upload-artifact@v6
+      - uses: actions/upload-artifact@v7
         with:
           name: package-${{ matrix.arch }}
           path: dist/*.tar.gz
@@ -53,10 +53,10 @@ jobs:
       contents: read
       packages: write
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      - uses: actions/download-artifact@v7
+      - uses: actions/download-artifact@v8
         with:
           name: package-${{ matrix.arch }}
           path: dist
@@ -80,7 +80,7 @@ jobs:
       contents: write
       packages: write
     steps:
-      - uses: actions/download-artifact@v7
+      - uses: actions/download-artifact@v8
         with:
           pattern: package-*
           merge-multiple: true

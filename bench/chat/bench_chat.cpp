@@ -86,7 +86,7 @@ Measured measure(Room& room, std::uint32_t messages) {
 Room open(const bench::System& system, const std::string& folder, std::uint32_t people) {
   std::filesystem::remove_all(folder);
   std::filesystem::create_directories(folder);
-  Room room{system.start(folder), {}, 0};
+  Room room{system.start(system.program, folder), {}, 0};
   for (std::uint32_t i = 0; i < people; ++i) room.people.push_back(room.rival->member());
   room.idle_mb = room.rival->memory_mb();
   say_and_hear(room, 1);

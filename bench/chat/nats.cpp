@@ -58,14 +58,14 @@ class NatsMember : public Member {
 
 class Nats : public Rival {
  public:
-  explicit Nats(const std::string& folder) {
+  Nats(const std::string& program, const std::string& folder) {
     const std::vector<std::uint16_t> ports = free_ports(2);
     port_ = ports[1];
     const std::string settings = folder + "/nats.conf";
     std::ofstream(settings) << "listen: 127.0.0.1:" << ports[0]
                             << "\nwebsocket { listen: \"127.0.0.1:" << port_
                             << "\", no_tls: true }\n";
-    const std::vector<std::string> command = {"/usr/sbin/nats-server", "--config", settings};
+    const std::vector<std::string> command = {program, "--config", settings};
     servers_.push_back(std::make_unique<Server>("nats", folder, command));
     servers_.back()->wait_for(port_);
   }
@@ -77,8 +77,8 @@ class Nats : public Rival {
 
 }  // namespace
 
-std::unique_ptr<Rival> start_nats(const std::string& folder) {
-  return std::make_unique<Nats>(folder);
+std::unique_ptr<Rival> start_nats(const std::string& program, const std::string& folder) {
+  return std::make_unique<Nats>(program, folder);
 }
 
 }  // namespace bench

@@ -37,14 +37,14 @@ class OurMember : public Member {
 
 class Ours : public Rival {
  public:
-  explicit Ours(const std::string& folder) {
+  Ours(const std::string& program, const std::string& folder) {
     const std::vector<std::uint16_t> ports = free_ports(4);
     const std::string peers =
         "1=127.0.0.1:" + std::to_string(ports[2]) + ",2=127.0.0.1:" + std::to_string(ports[3]);
     port_ = ports[1];
     for (const int node : {0, 1}) {
       const std::vector<std::string> command = {
-          CHAT,
+          program,
           "--id",
           std::to_string(node + 1),
           "--port",
@@ -72,8 +72,8 @@ class Ours : public Rival {
 
 }  // namespace
 
-std::unique_ptr<Rival> start_ours(const std::string& folder) {
-  return std::make_unique<Ours>(folder);
+std::unique_ptr<Rival> start_ours(const std::string& program, const std::string& folder) {
+  return std::make_unique<Ours>(program, folder);
 }
 
 }  // namespace bench

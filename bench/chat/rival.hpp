@@ -56,19 +56,19 @@ class Rival {
 };
 
 struct System : Listed {
-  std::unique_ptr<Rival> (*start)(const std::string& folder) = nullptr;
+  std::unique_ptr<Rival> (*start)(const std::string& program, const std::string& folder) = nullptr;
 };
 
-std::unique_ptr<Rival> start_ours(const std::string& folder);
-std::unique_ptr<Rival> start_ws(const std::string& folder);
-std::unique_ptr<Rival> start_nats(const std::string& folder);
+std::unique_ptr<Rival> start_ours(const std::string& program, const std::string& folder);
+std::unique_ptr<Rival> start_ws(const std::string& program, const std::string& folder);
+std::unique_ptr<Rival> start_nats(const std::string& program, const std::string& folder);
 
-/// Ours first. The paths are Debian's.
+/// Ours first.
 inline std::vector<System> all_systems() {
   return {
-      {{our_name, CHAT, ""}, start_ours},
-      {{"ws", "/usr/share/nodejs/ws/package.json", "nodejs node-ws"}, start_ws},
-      {{"nats", "/usr/sbin/nats-server", "nats-server"}, start_nats},
+      {{our_name, CHAT}, start_ours},
+      {{"ws", "node"}, start_ws},
+      {{"nats", NATS_SERVER}, start_nats},
   };
 }
 

@@ -19,8 +19,8 @@ class WsMember : public Member {
 
 class Ws : public Rival {
  public:
-  explicit Ws(const std::string& folder) : port_(free_port()) {
-    const std::vector<std::string> command = {"/usr/bin/node", WS_SERVER, std::to_string(port_)};
+  Ws(const std::string& program, const std::string& folder) : port_(free_port()) {
+    const std::vector<std::string> command = {program, WS_SERVER, std::to_string(port_)};
     servers_.push_back(std::make_unique<Server>("ws", folder, command));
     servers_.back()->wait_for(port_);
   }
@@ -32,6 +32,6 @@ class Ws : public Rival {
 
 }  // namespace
 
-std::unique_ptr<Rival> start_ws(const std::string& folder) { return std::make_unique<Ws>(folder); }
+std::unique_ptr<Rival> start_ws(const std::string& program, const std::string& folder) { return std::make_unique<Ws>(program, folder); }
 
 }  // namespace bench

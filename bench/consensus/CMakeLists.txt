@@ -3,6 +3,7 @@ add_library(bench_clusters STATIC measure.cpp keys.cpp report.cpp nodes.cpp ours
 target_include_directories(bench_clusters PUBLIC .)
 target_compile_options(bench_clusters PRIVATE ${LAB_WARNINGS})
 target_link_libraries(bench_clusters PUBLIC bench_rig PRIVATE wire)
+target_compile_definitions(bench_clusters PUBLIC CURRENT_ETCD="${CURRENT_ETCD}")
 
 # ./lab bench installs both libraries.
 find_library(NGHTTP2 nghttp2)
@@ -21,4 +22,4 @@ add_dependencies(bench_consensus raft_node)
 lab_test(bench_consensus_test SOURCES measure_test.cpp measure.cpp keys.cpp LINKS bench_rig)
 
 lab_try_benchmark(bench_consensus --nodes 3 --clients 1,4 --operations 60 --rounds 1
-  --folder ${CMAKE_CURRENT_BINARY_DIR})
+  --etcd /usr/bin/etcd --folder ${CMAKE_CURRENT_BINARY_DIR})

@@ -24,13 +24,13 @@ struct ConsensusAsked : bench::Asked {
   std::vector<std::uint32_t> clients = {1, 64};
   std::vector<std::string> kinds = {"put", "get"};
   std::uint32_t operations = 0;
-  std::string etcd = bench::debian_etcd;
+  std::string etcd = CURRENT_ETCD;
 };
 
 /// Ours first.
 std::vector<bench::System> all_systems(const ConsensusAsked& asked) {
   std::vector<bench::System> systems = bench::etcd_systems(fs::absolute(asked.etcd));
-  systems.insert(systems.begin(), bench::System{{bench::our_name, NODE, ""}, bench::start_ours});
+  systems.insert(systems.begin(), bench::System{{bench::our_name, NODE}, bench::start_ours});
   return systems;
 }
 

@@ -95,14 +95,13 @@ std::unique_ptr<Client> Etcd::client_of(std::uint16_t port) const {
 }
 
 std::vector<System> etcd_systems(const std::string& program) {
-  const System json{{"etcd", program, "etcd-server"}, start_etcd};
+  const System json{{"etcd", program}, start_etcd};
 #ifdef WITH_GRPC
-  return {{{"etcd-grpc", program, json.package}, start_etcd_grpc},
-          {{"etcd-mux", program, json.package}, start_etcd_mux},
+  return {{{"etcd-grpc", program}, start_etcd_grpc},
+          {{"etcd-mux", program}, start_etcd_mux},
           json};
 #else
-  const std::string libraries = "libnghttp2-dev libprotozero-dev";
-  return {{{"etcd-grpc", "", libraries}, nullptr}, {{"etcd-mux", "", libraries}, nullptr}, json};
+  return {{{"etcd-grpc", ""}, nullptr}, {{"etcd-mux", ""}, nullptr}, json};
 #endif
 }
 

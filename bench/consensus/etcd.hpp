@@ -5,8 +5,6 @@
 
 namespace bench {
 
-inline constexpr const char* debian_etcd = "/usr/bin/etcd";
-
 /// Its clients use the JSON gateway.
 class Etcd : public Nodes {
  public:

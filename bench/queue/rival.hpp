@@ -71,19 +71,18 @@ std::unique_ptr<Rival> start_beanstalkd(const std::string& program, const Settin
 std::unique_ptr<Rival> start_redis(const std::string& program, const Setting& setting);
 std::unique_ptr<Rival> start_rabbitmq(const std::string& program, const Setting& setting);
 
-/// Ours first. The paths are Debian's; its own rabbitmq-server on the PATH is a script that becomes
-/// another user.
+/// Ours first. Debian's rabbitmq-server on the PATH is a script that becomes another user.
 inline std::vector<System> all_systems() {
   return {
-      {{our_name, BROKER, ""}, start_ours, false},
-      {{"keyed", BROKER, ""}, start_keyed, false, 3},  // keys expire after one second
-      {{"floor", FLOOR_SERVER, ""}, start_floor, false},
-      {{"beanstalkd", "/usr/bin/beanstalkd", "beanstalkd"}, start_beanstalkd},
-      {{"redis", "/usr/bin/redis-server", "redis-server"}, start_redis},
+      {{our_name, BROKER}, start_ours, false},
+      {{"keyed", BROKER}, start_keyed, false, 3},  // keys expire after one second
+      {{"floor", FLOOR_SERVER}, start_floor, false},
+      {{"beanstalkd", "beanstalkd"}, start_beanstalkd},
+      {{"redis", "redis-server"}, start_redis},
 #ifdef WITH_RABBITMQ
-      {{"rabbitmq", "/usr/lib/rabbitmq/bin/rabbitmq-server", "rabbitmq-server"}, start_rabbitmq},
+      {{"rabbitmq", "/usr/lib/rabbitmq/bin/rabbitmq-server"}, start_rabbitmq},
 #else
-      {{"rabbitmq", "", "rabbitmq-server librabbitmq-dev"}, nullptr},
+      {{"rabbitmq", ""}, nullptr},
 #endif
   };
 }

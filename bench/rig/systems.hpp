@@ -10,12 +10,10 @@ inline constexpr const char* our_name = "ours";
 
 struct Listed {
   std::string name;
-  std::string program;  // which must be there
-  std::string package;  // of Debian, that has it
+  std::string program;  // empty if this benchmark was built without the system's client library
 };
 
-/// Ours is always wanted, the others if `rivals` names them. One that is wanted and not installed
-/// is told of.
+/// Ours is always wanted, the others if `rivals` names them. Says so if it must skip one.
 bool is_to_run(const Listed& system, const std::vector<std::string>& rivals);
 
 /// All but ours.

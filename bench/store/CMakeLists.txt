@@ -5,4 +5,4 @@ target_compile_definitions(bench_store PRIVATE NODE="$<TARGET_FILE:store_node>")
 add_dependencies(bench_store store_node)
 
 lab_try_benchmark(bench_store --clients 4 --operations 60 --rounds 1 --pairs 5 --new-disk-keys 1500
-  --folder ${CMAKE_CURRENT_BINARY_DIR})
+  --etcd /usr/bin/etcd --folder ${CMAKE_CURRENT_BINARY_DIR})

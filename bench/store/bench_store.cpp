@@ -29,12 +29,12 @@ constexpr std::uint32_t nodes = 3;
 struct StoreAsked : bench::Asked {
   std::uint32_t clients = 64;
   std::uint32_t operations = 0;
-  std::string etcd = bench::debian_etcd;
+  std::string etcd = CURRENT_ETCD;
   std::uint32_t pairs = 30;
   std::uint32_t new_disk_keys = 100'000;
 };
 
-const bench::Listed our_store{bench::our_name, NODE, ""};
+const bench::Listed our_store{bench::our_name, NODE};
 
 struct Running {
   std::string name;

@@ -235,20 +235,17 @@ class Asking(Machine):
 
     def test_only_the_bench_of_the_queue_installs_its_rivals(self):
         for part in ["net", "consensus"]:
-            self.lab("bench", part)
-            self.assertNotIn("redis-server", self.installs()[-1])
+            self.assertNotIn("redis-server", self.lab("bench", part).stderr)
         shown = self.lab("bench", "queue", "--rounds", "1").stderr
-        for package in ["beanstalkd", "redis-server", "rabbitmq-server", "librabbitmq-dev"]:
+        for package in ["beanstalkd", "rabbitmq-server", "librabbitmq-dev"]:
             self.assertIn(package, self.installs()[-1])
-        self.assertIn("systemctl disable --now beanstalkd redis-server rabbitmq-server", shown)
+        self.assertRegex(shown, r"(?s)From conda-forge.*redis-server=8")
+        self.assertIn("systemctl disable --now beanstalkd rabbitmq-server", shown)
 
-    def test_only_the_bench_of_consensus_installs_etcd(self):
-        for part in ["net", "queue"]:
-            self.lab("bench", part)
-            self.assertNotIn("etcd-server", self.installs()[-1])
-        shown = self.lab("bench", "consensus", "--rounds", "1").stderr
-        self.assertIn("etcd-server", self.installs()[-1])
-        self.assertIn("systemctl disable --now etcd", shown)
+    def test_only_the_benchmarks_against_etcd_build_it(self):
+        for command, builds in [("bench consensus", True), ("bench store", True), ("bench queue", False),
+                                ("torture consensus --engine etcd", False), ("test --all", False)]:
+            self.assertEqual("the source of etcd" in self.lab(*command.split()).stderr, builds, command)
 
     def test_every_service_that_debian_starts_is_announced(self):
         shown = self.lab("test", "engines", "real").stderr

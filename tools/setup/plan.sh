@@ -7,11 +7,12 @@ downloads_of_editors='Then, into this folder only: the compilers of the editors 
 downloads_of_tests='Then, into this folder only: schemathesis, mypy and ruff (45 MB) from PyPI.'
 downloads_of_engines='Then, into this folder only: nats-py, aiohttp and msgspec from PyPI,
 and the source of NATS from proxy.golang.org.'
+downloads_of_etcd='Then, into this folder only: the source of etcd from proxy.golang.org.'
 downloads_of_recipes='Then, into this folder only: psycopg, redis-py and confluent-kafka from PyPI.'
 downloads_of_kafka='Then, into this folder only: Kafka (45 MB) from Maven Central.'
 
 # The packages whose service Debian starts on installation. Each service is named after its package, except etcd's.
-servers='beanstalkd redis-server rabbitmq-server etcd-server nats-server nginx postgresql'
+servers='beanstalkd redis-server rabbitmq-server etcd-server nginx postgresql'
 
 # Sets $as_root to what goes before a command that needs root.
 # shellcheck disable=SC2034  # packages.sh uses it
@@ -78,6 +79,7 @@ say_downloads() { # say_downloads SET...
   case " $* " in *" web "*) say "$downloads_of_editors" ;; esac
   case " $* " in *" api "*) say "$downloads_of_tests" ;; esac
   case " $* " in *" nats "*) say "$downloads_of_engines" ;; esac
+  case " $* " in *" stores "*) say "$downloads_of_etcd" ;; esac
   case " $* " in *" recipes "*) say "$downloads_of_recipes" ;; esac
   case " $* " in *" kafka "*) say "$downloads_of_kafka" ;; esac
 }

@@ -38,7 +38,7 @@ is_set_up() { # is_set_up COMMAND ARGUMENTS...
   case " $sets" in *' book '*) has_npm "$(npm_of "$@")" && has_mermaid || return 1 ;; esac
   case " $sets" in *' web '*) has_googletest_sources || return 1 ;; esac
   for name in $(environments_of $sets); do has_environment "$name" || return 1; done
-  case " $sets" in *' nats '*) has_nats || return 1 ;; esac
+  for name in $(go_servers_of $sets); do has_go_server "$name" || return 1; done
   if configures_only "$@"; then is_configured; return; fi
   builds_nothing "$@" || nothing_to_build $(targets_of "$@")
 }
@@ -64,7 +64,7 @@ set_up() { # set_up COMMAND ARGUMENTS...
   install_missing installer $sets
   case " $sets" in *' web '*) ensure_googletest_sources ;; esac
   for name in $(environments_of $sets); do ensure_environment "$name"; done
-  case " $sets" in *' nats '*) ensure_nats ;; esac
+  for name in $(go_servers_of $sets); do ensure_go_server "$name"; done
   if configures_only "$@"; then
     configure
   elif ! builds_nothing "$@"; then

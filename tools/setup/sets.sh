@@ -143,8 +143,8 @@ sets_of() {
     bench)
       case ${1:-} in
         queue) echo build unit queues ;;
-        store | consensus) echo build unit etcd grpc ;;
-        chat) echo build unit chats ;;
+        store | consensus) echo build unit stores grpc ;;
+        chat) echo build unit chats nats ;;
         *) echo build unit ;;
       esac
       ;;

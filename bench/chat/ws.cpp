@@ -32,6 +32,8 @@ class Ws : public Rival {
 
 }  // namespace
 
-std::unique_ptr<Rival> start_ws(const std::string& program, const std::string& folder) { return std::make_unique<Ws>(program, folder); }
+std::unique_ptr<Rival> start_ws(const std::string& program, const std::string& folder) {
+  return std::make_unique<Ws>(program, folder);
+}
 
 }  // namespace bench

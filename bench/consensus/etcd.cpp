@@ -97,9 +97,7 @@ std::unique_ptr<Client> Etcd::client_of(std::uint16_t port) const {
 std::vector<System> etcd_systems(const std::string& program) {
   const System json{{"etcd", program}, start_etcd};
 #ifdef WITH_GRPC
-  return {{{"etcd-grpc", program}, start_etcd_grpc},
-          {{"etcd-mux", program}, start_etcd_mux},
-          json};
+  return {{{"etcd-grpc", program}, start_etcd_grpc}, {{"etcd-mux", program}, start_etcd_mux}, json};
 #else
   return {{{"etcd-grpc", ""}, nullptr}, {{"etcd-mux", ""}, nullptr}, json};
 #endif

@@ -27,7 +27,7 @@ void add_broker_flags(flags::Flags& flags, net::NodeOptions& options, Config& co
   flags.add("--max-queue-length", config.max_queue_length, {1, 10'000'000},
             "Maximum unfinished tasks per queue; further enqueues get 429");
   flags.add("--max-keys", config.max_keys, {config.max_batch, 100'000'000},
-            "Maximum idempotency keys remembered, about 100 bytes each; new keys then get 429");
+            "Maximum idempotency keys remembered, about 110 bytes each; new keys then get 429");
   flags.add("--key-window-ms", config.key_window_ms, {1'000, 604'800'000},
             "How long an idempotency key is remembered");
 }

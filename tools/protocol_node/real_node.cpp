@@ -23,11 +23,13 @@ Json error_of(HostError code, const std::string& text = {}) {
   std::string advice = "Fix the code, and restart this node.";
   if (is_starting)
     advice +=
-        " If you changed what it saves, start over instead: ./lab down, and ./lab up with --fresh.";
+        " If you changed what it saves, start over instead: stop the nodes, and repeat your "
+        "./lab up command with --fresh.";
   if (error.contains("the limit is 256 KiB")) {
     advice =
         "No value may grow without a bound. Step 3 of own-store shows how to keep saved values "
-        "small. To start over without data: ./lab down, and ./lab up with --fresh.";
+        "small. To start over without data, stop the nodes, and repeat your ./lab up command "
+        "with --fresh.";
   }
   net::log_error("your code failed: " + error);
   net::log_error("Nothing from that handler was saved or sent. " + advice);

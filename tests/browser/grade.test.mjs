@@ -24,7 +24,7 @@ const CURRENT_STYLE = {
   ],
   'c++': [
     ['#include <chrono>', '#include <chrono>\n#include <format>\n#include <print>\n#include <ranges>'],
-    ['return enqueued;', 'return Enqueued{enqueued.tasks | std::views::as_const | std::ranges::to<std::vector>()};'],
+    ['return enqueued;', 'return Enqueued{enqueued.tasks | std::views::as_rvalue | std::ranges::to<std::vector>()};'],
     ['Enqueued enqueued;', 'Enqueued enqueued;\nstd::println("{}", std::format("{}", std::vector{1, 2}));'],
   ],
 };

@@ -45,7 +45,7 @@ export const queueExperiments: Record<string, Scenario> = {
     ],
     lesson:
       "All ten thumbnails are made. The broker keeps each photo on disk until a worker confirms that it is finished. " +
-      "A worker that misses the reply in a crash sends its ack again, and the broker rejects that duplicate.",
+      "After its restart, it rejects an ack that it already has, or whose lease ran out while it was down.",
   },
 
   "sleeping-worker": {

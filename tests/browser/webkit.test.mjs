@@ -9,6 +9,15 @@ import { openWebKit, waitFor } from './webkit.mjs';
 
 const TIMEOUT = { timeout: 1_800_000 };
 
+test('WebKit: a solution in Python passes', TIMEOUT, async (context) => {
+  const site = await openSite();
+  context.after(() => site.close());
+  const tab = await openWebKit();
+  context.after(() => tab.close());
+  const { check, solution } = await openEditor(site, tab, 'two-clocks', 'python');
+  assert.match(await check(solution), /^Passed/);
+});
+
 test('WebKit: a reader fails, passes, downloads and returns to an exercise', TIMEOUT, async (context) => {
   const site = await openSite();
   context.after(() => site.close());

@@ -7,7 +7,8 @@ go_servers_of() { # go_servers_of SET...
   case " $* " in *' stores '*) echo etcd ;; esac
 }
 
-describe_go_server() { # describe_go_server NAME: sets $program and $module, which Go verifies against its checksum database
+# Go verifies each module against its checksum database.
+describe_go_server() { # describe_go_server NAME: sets $program and $module
   case $1 in
     nats) program=nats-server module=github.com/nats-io/nats-server/v2@v2.15.4 ;;
     etcd) program=etcd module=go.etcd.io/etcd/server/v3@v3.7.5 ;;

@@ -33,7 +33,7 @@ ensure_go_server() { # ensure_go_server NAME
   ! has_go_server "$1" || return 0
   describe_go_server "$1"
   step "Building $program" build_go_module "$module" "$LAB_HOME/$1/$program" "$folder" ||
-    fail "$program could not be built." \
+    fail "Go could not build $program." \
       "It is downloaded from proxy.golang.org once, or from GOPROXY if that is set." \
       "Check the network, then run the command again."
   rm -rf "$folder"

@@ -23,6 +23,14 @@ missing_from_debian() { # missing_from_debian SET...
   done)"
 }
 
+# Debian 12 has clang 22 only among its security updates. Where apt lacks it, ./lab later takes it from conda-forge.
+not_left_to_conda() { # not_left_to_conda ROWS, after load_candidates
+  local set names rest
+  while read -r set names rest; do
+    if candidate_of "$names" >/dev/null || ! conda_line "$names"; then echo "$set $names $rest"; fi
+  done <<<"$1"
+}
+
 if [ "${1:-}" = --conda ]; then
   # shellcheck source=tools/setup/tools.sh
   . "$LAB_ROOT/tools/setup/tools.sh"
@@ -43,8 +51,9 @@ rows=$(missing_from_debian "$@")
 if [ -n "$rows" ]; then
   step "Reading Debian's package lists" apt_update || exit
   load_candidates
+  rows=$(not_left_to_conda "$rows")
   install_packages "$rows"
-  rows=$(missing_from_debian "$@")
+  rows=$(missing_among "$rows")
   [ -z "$rows" ] || fail "apt knows no package for: $rows"
 fi
 rm -rf "$LAB_HOME" /var/lib/apt/lists/*

@@ -106,6 +106,17 @@ class Up(LabTest):
         self.lab_ok("down", "talkers")
         self.assertIn("Nothing is running", self.lab_ok("status"))
 
+    def test_a_system_that_is_added_finds_a_tool_that_was_installed_meanwhile(self):
+        tool = self.state.parent / "bin/new-tool"
+        self.use_systems(system("early", client("one", "FAKE talk")), system("late", client("two", tool.name)))
+        self.lab_ok("up", "early", "-d")
+        tool.parent.mkdir()
+        tool.write_text("#!/bin/sh\nexec sleep 600\n")
+        tool.chmod(0o755)
+        self.environment["PATH"] += f":{tool.parent}"
+        self.lab_ok("up", "late", "-d")
+        self.assertEqual(list(self.pids()), ["one", "two"])
+
     def test_what_runs_in_another_way_is_not_taken_for_what_is_asked(self):
         self.lab_ok("up", "web", "-d")
         for flags, words in [

@@ -59,14 +59,16 @@ std::vector<std::string> pack_options(const UpOptions& options) {
           options.variant.core,
           options.variant.folder.string(),
           options.variant.mine,
-          options.variant.engine};
+          options.variant.engine,
+          options.search_path};
 }
 
 std::optional<UpOptions> unpack_options(const std::vector<std::string>& words) {
-  if (words.size() != 7) return std::nullopt;
+  if (words.size() != 8) return std::nullopt;
   return UpOptions{.systems = list_in(words[1]),
                    .ports = list_in(words[2]),
-                   .variant = {words[3], words[4], words[5], words[6]}};
+                   .variant = {words[3], words[4], words[5], words[6]},
+                   .search_path = words[7]};
 }
 
 }  // namespace lab

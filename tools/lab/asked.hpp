@@ -18,6 +18,7 @@ struct UpOptions {
   std::vector<std::string> systems;  // empty: all but those that want their name
   std::vector<std::string> ports;    // NAME=PORT
   Variant variant;
+  std::string search_path;  // the caller's PATH
   bool detach = false;
   bool fresh = false;  // what the systems have stored is moved aside
 };
@@ -26,7 +27,7 @@ struct UpOptions {
 std::expected<std::vector<SystemSpec>, Problem> asked_systems(const Paths& paths,
                                                               const UpOptions& options);
 
-// All that asked_systems() looks at, as words that begin with "up".
+// All that the supervisor needs, as words that begin with "up".
 std::vector<std::string> pack_options(const UpOptions& options);
 
 // Nothing when these are not such words.

@@ -118,6 +118,10 @@ class Cluster:
         number = wait_for(self.leader, f"a leader; {[node.lines[-5:] for node in self.nodes()]}")
         return self.running[number]
 
+    def wait_until_ready(self):
+        """A new cluster needs every node, so none may be killed before this."""
+        wait_for(lambda: all(node.ask("GET", "/ready")[0] == 200 for node in self.nodes()), "a new cluster")
+
     def wait_until_equal(self):
         """Until every node that runs has applied the same."""
 

@@ -142,6 +142,7 @@ class Raft(ClusterTest):
 
     def test_a_leader_at_the_start_limit_rejects_forwarded_writes(self):
         cluster = self.cluster(3, "--core", python("04-consensus/node.py"), "--election-timeout-ms", 2000)
+        cluster.wait_until_ready()
         cluster.kill_all()
         leader = cluster.start(1, *SMALL)
         cluster.flags = ("--core", python("04-consensus/node.py"), "--election-timeout-ms", 60_000)

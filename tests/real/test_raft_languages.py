@@ -74,7 +74,7 @@ class InPython(ClusterTest):
         for language in ("py", "ts"):
             (self.folder / f"node.{language}").write_text(solution(language))
         cluster = self.cluster(3, "--core", self.core(self.folder), "--keep-entries", 1, "--max-message-bytes", 1)
-        wait_for(lambda: all(node.ask("GET", "/ready")[0] == 200 for node in cluster.nodes()), "a new cluster")
+        cluster.wait_until_ready()
         cluster.kill(3)
         session = wait_for(lambda: json.loads(cluster.nodes()[0].ask("POST", "/sessions")[2]).get("session"), "an ID")
 
